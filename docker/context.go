@@ -1,11 +1,13 @@
 package docker
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -24,7 +26,7 @@ type choice struct {
 }
 
 // chosenEngine follows the rules of the command docker: DOCKER_HOST, then DOCKER_CONTEXT, then
-// `docker context use`.
+// `docker context use`. If none of them names an engine, it looks at the usual sockets.
 func chosenEngine() (choice, error) {
 	folder := os.Getenv("DOCKER_CONFIG")
 	if folder == "" {
@@ -43,8 +45,10 @@ func chosenEngine() (choice, error) {
 	}
 	if host := os.Getenv(client.EnvOverrideHost); strings.HasPrefix(host, "ssh://") {
 		return choice{}, overSSH(host)
-	} else if host != "" || name == "" || name == "default" {
+	} else if host != "" {
 		return choice{options: []client.Opt{client.FromEnv}}, nil
+	} else if name == "" || name == "default" {
+		return choice{options: []client.Opt{client.FromEnv, client.WithHost(firstListening(usualSockets()))}}, nil
 	}
 	options, err := contextOptions(filepath.Join(folder, "contexts"), name)
 	if err != nil {
@@ -52,6 +56,24 @@ func chosenEngine() (choice, error) {
 			name, err)
 	}
 	return choice{context: name, options: append(options, client.WithVersionFromEnv())}, nil
+}
+
+// usualSockets are those of Docker, rootless Docker, rootless Podman and Podman.
+func usualSockets() []string {
+	own := cmp.Or(os.Getenv("XDG_RUNTIME_DIR"), fmt.Sprintf("/run/user/%d", os.Getuid()))
+	return []string{"/var/run/docker.sock", filepath.Join(own, "docker.sock"), filepath.Join(own, "podman/podman.sock"),
+		"/run/podman/podman.sock"}
+}
+
+// firstListening returns the address of the first socket that accepts this user, or else Docker's.
+func firstListening(sockets []string) string {
+	for _, socket := range sockets {
+		if conn, err := net.DialTimeout("unix", socket, answerTime); err == nil {
+			conn.Close()
+			return "unix://" + socket
+		}
+	}
+	return client.DefaultDockerHost
 }
 
 // overSSH is the error for an engine on a machine whose containers no client here reaches.

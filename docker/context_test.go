@@ -109,7 +109,7 @@ func TestNew_NoContext(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := r.address(); got != "unix:///var/run/docker.sock" {
+		if got := r.address(); got != firstListening(usualSockets()) {
 			t.Errorf("with the config %q, the engine is at %s", config, got)
 		}
 	}

@@ -94,6 +94,9 @@ func (n *node) copyIn(ctx context.Context, folder string, packed io.Reader) erro
 
 // copyOut calls each for all files at the path from.
 func (n *node) copyOut(ctx context.Context, from string, each func(*tar.Header, io.Reader) error) error {
+	if err := n.mountVolumes(ctx); err != nil {
+		return err
+	}
 	packed, _, err := n.cluster.runtime.engine.CopyFromContainer(ctx, n.container, from)
 	if err != nil {
 		return fmt.Errorf("cannot copy %s out of it: %w", from, err)

@@ -15,12 +15,12 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/network"
 	"github.com/docker/docker/client"
 
@@ -113,15 +113,18 @@ func (r *Runtime) Available(ctx context.Context) (engine string, err error) {
 			r.address(), err)
 	}
 	name := "Docker Engine " + version.Version
-	for _, part := range version.Components {
-		if part.Name == "Podman Engine" {
-			name = "Podman " + version.Version
-		}
+	if isPodman(version) {
+		name = "Podman " + version.Version
 	}
 	if r.rootless(answer) {
 		name += ", rootless"
 	}
 	return fmt.Sprintf("%s, API %s at %s", name, version.APIVersion, r.address()), nil
+}
+
+func isPodman(version types.Version) bool {
+	return slices.ContainsFunc(version.Components,
+		func(c types.ComponentVersion) bool { return c.Name == "Podman Engine" })
 }
 
 // rootless reports whether the engine runs as a normal user. Its networks are then not those of the
@@ -131,15 +134,8 @@ func (r *Runtime) rootless(ctx context.Context) bool {
 	return err == nil && slices.Contains(about.SecurityOptions, "name=rootless")
 }
 
-// cure says what to do if the engine does not answer. The user may have a rootless one.
+// cure says what to do if the engine does not answer.
 func (r *Runtime) cure(err error) string {
-	for _, name := range []string{"docker.sock", "podman/podman.sock"} {
-		path := filepath.Join(os.Getenv("XDG_RUNTIME_DIR"), name)
-		host := "unix://" + path
-		if _, err := os.Stat(path); err == nil && filepath.IsAbs(path) && host != r.engine.DaemonHost() {
-			return "to use your own one, set DOCKER_HOST: export DOCKER_HOST=" + host
-		}
-	}
 	switch {
 	case cluster.ContainerHere() != "" && strings.Contains(err.Error(), "permission denied"):
 		return "leave out --user: files belong to the owner of the current folder anyway"

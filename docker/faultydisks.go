@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"path"
+	"runtime"
 	"slices"
 
 	"github.com/docker/docker/api/types/container"
@@ -21,10 +23,25 @@ import (
 // well, and the node's volumes are directories on it. The engine unmounts everything when it
 // removes the containers.
 
+const fuseDevice = "/dev/fuse"
+
+// checkFUSE refuses a rootless engine whose user may not open the device: neither may its agents.
+func (r *Runtime) checkFUSE(ctx context.Context, device string) error {
+	if runtime.GOOS != "linux" || cluster.ContainerHere() != "" || !r.rootless(ctx) {
+		return nil // the engine is root, or sees other devices than this process
+	}
+	file, err := os.OpenFile(device, os.O_RDWR, 0)
+	if err != nil {
+		return fmt.Errorf("disk faults on a rootless engine need FUSE for its user: %w; get access to this device, "+
+			"or use an engine that runs as root", err)
+	}
+	return file.Close()
+}
+
 // prepareDisk gives the holder what its agent needs to mount the disk.
 func (n *node) prepareDisk(ctx context.Context, holder *container.HostConfig) error {
 	shared, err := n.createVolume(ctx, n.cluster.name("")+"_disk_"+n.name, roleDisk,
-		map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "size=1m,shared"})
+		map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "shared"}) // Podman takes a size for a quota
 	if err != nil {
 		return err
 	}
@@ -36,7 +53,7 @@ func (n *node) prepareDisk(ctx context.Context, holder *container.HostConfig) er
 			BindOptions: &mount.BindOptions{Propagation: mount.PropagationRShared}},
 	)
 	holder.Devices = []container.DeviceMapping{
-		{PathOnHost: "/dev/fuse", PathInContainer: "/dev/fuse", CgroupPermissions: "rwm"}}
+		{PathOnHost: fuseDevice, PathInContainer: fuseDevice, CgroupPermissions: "rwm"}}
 	holder.SecurityOpt = append(holder.SecurityOpt, "apparmor=unconfined") // it forbids mounts
 	// The files on the disk belong to the users of the program.
 	holder.CapAdd = append(holder.CapAdd, "SYS_ADMIN", "CHOWN", "FOWNER", "FSETID", "MKNOD")
@@ -62,6 +79,25 @@ func (n *node) mountDisk(ctx context.Context, volumes map[string]string) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// mountVolumes lets copies reach the disk of a stopped node. Docker mounts its volumes for each
+// copy. Podman would use the empty folders below them: it mounts and fills volumes only when it
+// sets the container up, which attaching makes it do.
+func (n *node) mountVolumes(ctx context.Context) error {
+	if !n.cluster.spec.FaultyDisks {
+		return nil
+	}
+	version, err := n.cluster.runtime.engine.ServerVersion(ctx)
+	if err != nil || !isPodman(version) {
+		return err
+	}
+	stream, err := n.cluster.attachContainer(ctx, n.container, false)
+	if err != nil {
+		return fmt.Errorf("cannot mount its volumes: %w", err)
+	}
+	stream.Close()
 	return nil
 }
 

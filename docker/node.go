@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/netip"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -89,8 +90,7 @@ func (n *node) start(ctx context.Context) error {
 // attach writes the output of the container's next life to the log. It is called before the
 // container starts, so that not a byte is missed.
 func (n *node) attach(ctx context.Context) (*life, error) {
-	output, err := n.cluster.runtime.engine.ContainerAttach(ctx, n.container, container.AttachOptions{Stream: true,
-		Stdout: true, Stderr: true})
+	output, err := n.cluster.attachContainer(ctx, n.container, false)
 	if err != nil {
 		return nil, fmt.Errorf("cannot attach to it: %w", err)
 	}
@@ -119,8 +119,7 @@ func (n *node) begin(l *life) {
 func (n *node) undoStart(ctx context.Context) error {
 	ctx, cancel := toTheEnd(ctx)
 	defer cancel()
-	err := n.cluster.runtime.engine.ContainerKill(ctx, n.container, "SIGKILL")
-	if err != nil && !errdefs.IsConflict(err) { // a conflict means that it is not running
+	if err := n.cluster.runtime.killContainer(ctx, n.container); err != nil {
 		return fmt.Errorf("and cannot make sure that it is not running: %w", err)
 	}
 	return nil
@@ -190,9 +189,7 @@ func (n *node) kill(ctx context.Context) error {
 		return nil
 	}
 	n.current.ordered.Store(true)
-	err := n.cluster.runtime.engine.ContainerKill(ctx, n.container, "SIGKILL")
-	// A conflict means that it exited just before.
-	if err != nil && !errdefs.IsConflict(err) {
+	if err := n.cluster.runtime.killContainer(ctx, n.container); err != nil {
 		return fmt.Errorf("cannot kill it: %w", err)
 	}
 	select {
@@ -201,6 +198,16 @@ func (n *node) kill(ctx context.Context) error {
 	case <-ctx.Done():
 		return fmt.Errorf("it did not exit after SIGKILL: %w", ctx.Err())
 	}
+}
+
+// killContainer succeeds if the container is not running: it may have exited just before. Docker
+// then reports a conflict; Podman may have only words for it.
+func (r *Runtime) killContainer(ctx context.Context, id string) error {
+	err := r.engine.ContainerKill(ctx, id, "SIGKILL")
+	if err == nil || errdefs.IsConflict(err) || strings.Contains(err.Error(), "container state improper") {
+		return nil
+	}
+	return err
 }
 
 func (n *node) state(ctx context.Context) (cluster.State, error) {

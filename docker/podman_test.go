@@ -3,17 +3,24 @@
 package docker
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/docker/docker/api/types/container"
+
 	"schism/cluster"
+	"schism/docker/mesh"
 )
 
 // newPodman returns the runtime of an engine with a node and its holder. As Podman, it refuses to
@@ -72,5 +79,96 @@ func TestRemoveRuns_HoldersLast(t *testing.T) {
 	removed, err := removeRuns(t.Context(), all, map[string]bool{"r1": true}, t.Logf)
 	if err != nil || len(removed) != 2 {
 		t.Errorf("removed %v, %v", removed, err)
+	}
+}
+
+// scriptedNode returns a node on an engine that answers by the last word of the path: a status, a
+// space and a body. The function returns the requests so far: that word, and the body.
+func scriptedNode(t *testing.T, answers map[string]string) (*node, func() string) {
+	t.Helper()
+	var requests mesh.Tail
+	engine := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		word := path.Base(r.URL.Path)
+		sent, _ := io.ReadAll(r.Body)
+		fmt.Fprintf(&requests, "%s%s ", word, sent)
+		code, body, _ := strings.Cut(cmp.Or(answers[word], "200 {}"), " ")
+		status, _ := strconv.Atoi(code)
+		w.WriteHeader(status)
+		_, _ = io.WriteString(w, body)
+	}))
+	t.Cleanup(engine.Close)
+	t.Setenv("DOCKER_HOST", "tcp://"+engine.Listener.Addr().String())
+	r, err := New(Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := newCluster(r, cluster.Spec{Run: "r1", Nodes: []string{"n1"}, FaultyDisks: true}).nodes[0]
+	n.container = "node"
+	return n, requests.String
+}
+
+func TestPodman_KillStopped(t *testing.T) {
+	for answer, fine := range map[string]bool{
+		"500 node is in state stopped: container state improper": true, "409 not running": true, "500 broken": false,
+	} {
+		n, _ := scriptedNode(t, map[string]string{"kill": answer})
+		if err := n.undoStart(t.Context()); (err == nil) != fine {
+			t.Errorf("%s: %v", answer, err)
+		}
+	}
+}
+
+func TestPodman_AttachReason(t *testing.T) {
+	n, _ := scriptedNode(t, map[string]string{"attach": "409 no such program", "start": "500 no such program"})
+	if err := n.start(t.Context()); err == nil || !strings.Contains(err.Error(), "no such program") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestPodman_Disk(t *testing.T) {
+	n, requests := scriptedNode(t, map[string]string{
+		"version": `200 {"Components":[{"Name":"Podman Engine"}]}`, "attach": "101 "})
+	if err := n.prepareDisk(t.Context(), new(container.HostConfig)); err != nil || strings.Contains(requests(), "size") {
+		t.Errorf("want a volume without a size: %s, %v", requests(), err)
+	}
+	_, _ = n.cluster.ListFiles(t.Context(), "n1") // this engine has no files
+	if !strings.Contains(requests(), "attach archive") {
+		t.Errorf("the volumes were not mounted for the copy: %s", requests())
+	}
+}
+
+func TestCheckFUSE(t *testing.T) {
+	if cluster.ContainerHere() != "" {
+		t.Skip("a container does not see the devices of the engine")
+	}
+	n, _ := scriptedNode(t, nil)
+	missing := path.Join(t.TempDir(), "fuse")
+	if err := n.cluster.runtime.checkFUSE(t.Context(), missing); err != nil {
+		t.Errorf("as root: %v", err)
+	}
+	n, _ = scriptedNode(t, map[string]string{"info": `200 {"SecurityOptions":["name=rootless"]}`})
+	if err := n.cluster.runtime.checkFUSE(t.Context(), missing); err == nil {
+		t.Error("a rootless engine without the device was accepted")
+	}
+	write(t, "", missing)
+	if err := n.cluster.runtime.checkFUSE(t.Context(), missing); err != nil {
+		t.Errorf("with the device: %v", err)
+	}
+}
+
+func TestFirstListening(t *testing.T) {
+	folder := t.TempDir()
+	stale, live := path.Join(folder, "stale"), path.Join(folder, "live")
+	write(t, "", stale)
+	if got := firstListening([]string{stale, live}); got != "unix:///var/run/docker.sock" {
+		t.Errorf("without an engine: %s", got)
+	}
+	engine, err := net.Listen("unix", live)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer engine.Close()
+	if got := firstListening([]string{stale, live}); got != "unix://"+live {
+		t.Errorf("got %s", got)
 	}
 }

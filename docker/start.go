@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strings"
 	"time"
 
+	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/mount"
 	"github.com/docker/docker/api/types/network"
@@ -42,6 +44,11 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 	}
 	if _, err := r.Available(ctx); err != nil {
 		return nil, err
+	}
+	if spec.FaultyDisks {
+		if err := r.checkFUSE(ctx, fuseDevice); err != nil {
+			return nil, err
+		}
 	}
 	if err := r.sweep(ctx, spec.Log); err != nil {
 		spec.Log("not all leftovers of dead runs could be removed: %v", err)
@@ -208,8 +215,7 @@ func (c *Cluster) startHolder(ctx context.Context, n *node, image string, h hold
 			return fmt.Errorf("cannot connect its holder to network %s: %w", e.network, err)
 		}
 	}
-	stream, err := engine.ContainerAttach(ctx, n.holder, container.AttachOptions{Stream: true, Stdin: true, Stdout: true,
-		Stderr: true})
+	stream, err := c.attachContainer(ctx, n.holder, true)
 	if err != nil {
 		return fmt.Errorf("cannot attach to its holder: %w", err)
 	}
@@ -278,6 +284,9 @@ func (c *Cluster) createNode(ctx context.Context, n *node) error {
 	if n.container, err = c.create(ctx, c.name(n.name), config, host, nil); err != nil {
 		return fmt.Errorf("cannot create its container: %w", err)
 	}
+	if err := n.mountVolumes(ctx); err != nil {
+		return err
+	}
 	if err := n.place(ctx, setup.Files); err != nil || !c.spec.FaultyDisks {
 		return err
 	}
@@ -290,6 +299,22 @@ func (c *Cluster) create(ctx context.Context, name string, config *container.Con
 	defer cancel()
 	created, err := c.runtime.engine.ContainerCreate(ctx, config, host, networks, nil, name)
 	return created.ID, err
+}
+
+// attachContainer connects to the streams of a container before it starts. Podman sets the container
+// up now. If that fails, the client library drops the reason, and only a start reports it.
+func (c *Cluster) attachContainer(ctx context.Context, id string, stdin bool) (types.HijackedResponse, error) {
+	stream, err := c.runtime.engine.ContainerAttach(ctx, id,
+		container.AttachOptions{Stream: true, Stdin: stdin, Stdout: true, Stderr: true})
+	if err == nil || !strings.HasSuffix(err.Error(), "received 409") {
+		return stream, err
+	}
+	if reason := c.startContainer(ctx, id); reason != nil {
+		return stream, reason
+	}
+	ctx, cancel := toTheEnd(ctx)
+	defer cancel()
+	return stream, errors.Join(err, c.runtime.killContainer(ctx, id))
 }
 
 // startContainer starts it, or does nothing if ctx is over. A container that is removed while a
