@@ -23,6 +23,7 @@ type choice struct {
 	// context is the name of the docker context that names the engine; empty: the environment does.
 	context string
 	options []client.Opt
+	remote  *remote // nil: the engine is not reached over ssh
 }
 
 // chosenEngine follows the rules of the command docker: DOCKER_HOST, then DOCKER_CONTEXT, then
@@ -44,18 +45,19 @@ func chosenEngine() (choice, error) {
 		name = config.CurrentContext
 	}
 	if host := os.Getenv(client.EnvOverrideHost); strings.HasPrefix(host, "ssh://") {
-		return choice{}, overSSH(host)
+		return overSSH(host), nil
 	} else if host != "" {
 		return choice{options: []client.Opt{client.FromEnv}}, nil
 	} else if name == "" || name == "default" {
 		return choice{options: []client.Opt{client.FromEnv, client.WithHost(firstListening(usualSockets()))}}, nil
 	}
-	options, err := contextOptions(filepath.Join(folder, "contexts"), name)
+	chosen, err := readContext(filepath.Join(folder, "contexts"), name)
 	if err != nil {
 		return choice{}, fmt.Errorf("the docker context %s cannot be used: %w; choose another one with `docker context use`",
 			name, err)
 	}
-	return choice{context: name, options: append(options, client.WithVersionFromEnv())}, nil
+	chosen.context, chosen.options = name, append(chosen.options, client.WithVersionFromEnv())
+	return chosen, nil
 }
 
 // usualSockets are those of Docker, rootless Docker, rootless Podman and Podman.
@@ -76,22 +78,16 @@ func firstListening(sockets []string) string {
 	return client.DefaultDockerHost
 }
 
-// overSSH is the error for an engine on a machine whose containers no client here reaches.
-func overSSH(host string) error {
-	return fmt.Errorf("the engine is at %s, and schism must run on its machine; log in there, or run schism as a "+
-		"container of that engine: docs/container.md", host)
-}
-
-// contextOptions reads a context from the folder in which docker keeps all of them.
-func contextOptions(contexts, name string) ([]client.Opt, error) {
+// readContext reads a context from the folder in which docker keeps all of them.
+func readContext(contexts, name string) (choice, error) {
 	id := fmt.Sprintf("%x", sha256.Sum256([]byte(name)))
 	path := filepath.Join(contexts, "meta", id, "meta.json")
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, errors.New("it does not exist")
+		return choice{}, errors.New("it does not exist")
 	}
 	if err != nil {
-		return nil, err
+		return choice{}, err
 	}
 	var about struct {
 		Endpoints map[string]struct {
@@ -100,14 +96,14 @@ func contextOptions(contexts, name string) ([]client.Opt, error) {
 		}
 	}
 	if err := json.Unmarshal(text, &about); err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return choice{}, fmt.Errorf("%s: %w", path, err)
 	}
 	engine := about.Endpoints["docker"]
 	switch {
 	case engine.Host == "":
-		return nil, fmt.Errorf("%s names no engine", path)
+		return choice{}, fmt.Errorf("%s names no engine", path)
 	case strings.HasPrefix(engine.Host, "ssh://"):
-		return nil, overSSH(engine.Host)
+		return overSSH(engine.Host), nil
 	}
 	secrets := tlsconfig.Options{InsecureSkipVerify: engine.SkipTLSVerify, ExclusiveRootPools: true}
 	secure := engine.SkipTLSVerify
@@ -120,14 +116,14 @@ func contextOptions(contexts, name string) ([]client.Opt, error) {
 		}
 	}
 	if !secure {
-		return []client.Opt{client.WithHost(engine.Host)}, nil
+		return choice{options: []client.Opt{client.WithHost(engine.Host)}}, nil
 	}
 	config, err := tlsconfig.Client(secrets)
 	if err != nil {
-		return nil, err
+		return choice{}, err
 	}
 	web := &http.Client{Transport: &http.Transport{TLSClientConfig: config}, CheckRedirect: client.CheckRedirect}
-	return []client.Opt{client.WithHTTPClient(web), client.WithHost(engine.Host)}, nil
+	return choice{options: []client.Opt{client.WithHTTPClient(web), client.WithHost(engine.Host)}}, nil
 }
 
 // environment makes docker compose use the same engine.
@@ -135,16 +131,24 @@ func (r *Runtime) environment() []string {
 	if r.context != "" {
 		return []string{client.EnvOverrideHost + "=", "DOCKER_CONTEXT=" + r.context}
 	}
-	return []string{client.EnvOverrideHost + "=" + r.engine.DaemonHost(), "DOCKER_CONTEXT="}
+	return []string{client.EnvOverrideHost + "=" + r.host(), "DOCKER_CONTEXT="}
 }
 
 // address says where the engine is, and who chose it.
 func (r *Runtime) address() string {
 	switch {
 	case r.context != "":
-		return r.engine.DaemonHost() + " (docker context " + r.context + ")"
+		return r.host() + " (docker context " + r.context + ")"
 	case os.Getenv(client.EnvOverrideHost) != "":
-		return r.engine.DaemonHost() + " (DOCKER_HOST)"
+		return r.host() + " (DOCKER_HOST)"
+	}
+	return r.host()
+}
+
+// host is the address of the engine in the form of DOCKER_HOST.
+func (r *Runtime) host() string {
+	if r.remote != nil {
+		return r.remote.address
 	}
 	return r.engine.DaemonHost()
 }

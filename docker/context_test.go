@@ -40,6 +40,7 @@ func TestNew_Context(t *testing.T) {
 	defer secure.Close()
 	open, locked := "tcp://"+plain.Listener.Addr().String(), "tcp://"+secure.Listener.Addr().String()
 
+	fakeSSH(t, "exit 255")
 	folder := t.TempDir()
 	id := func(name string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(name))) }
 	for name, engine := range map[string]string{
@@ -60,7 +61,7 @@ func TestNew_Context(t *testing.T) {
 		{current: "trusting", want: locked + " (docker context trusting)"},
 		{current: "gone", context: "gone", host: open, want: open + " (DOCKER_HOST)"},
 		{current: "gone", want: "the docker context gone cannot be used: it does not exist; choose another one"},
-		{current: "far", want: "schism must run on its machine"},
+		{current: "far", want: "no Docker engine answers at ssh://me@far (docker context far)"},
 		{current: "empty", want: "names no engine"},
 		{current: "odd", want: "the docker context odd names no usable engine"},
 		{current: "silent", want: "no Docker engine answers at unix:///there/is/no/engine.sock (docker context silent)"},

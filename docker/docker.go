@@ -44,8 +44,9 @@ type Options struct {
 type Runtime struct {
 	options Options
 	engine  *client.Client
-	context string // the docker context that names the engine; empty: none does
-	label   string // labelRun; a test has its own, so that other runs ignore what it creates
+	remote  *remote // nil: the engine is not reached over ssh
+	context string  // the docker context that names the engine; empty: none does
+	label   string  // labelRun; a test has its own, so that other runs ignore what it creates
 }
 
 // New returns a runtime. It does not connect to the engine yet.
@@ -70,7 +71,7 @@ func New(options Options) (*Runtime, error) {
 			return nil, fmt.Errorf("docker: cannot find the schism binary, which is also the net agent: %w", err)
 		}
 	}
-	return &Runtime{options: options, engine: engine, context: chosen.context, label: labelRun}, nil
+	return &Runtime{options: options, engine: engine, remote: chosen.remote, context: chosen.context, label: labelRun}, nil
 }
 
 // Name implements cluster.Runtime.
@@ -137,6 +138,8 @@ func (r *Runtime) rootless(ctx context.Context) bool {
 // cure says what to do if the engine does not answer.
 func (r *Runtime) cure(err error) string {
 	switch {
+	case r.remote != nil:
+		return "ssh must log in without a question, and the command docker must work there"
 	case cluster.ContainerHere() != "" && strings.Contains(err.Error(), "permission denied"):
 		return "leave out --user: files belong to the owner of the current folder anyway"
 	case cluster.ContainerHere() != "" && r.engine.DaemonHost() == client.DefaultDockerHost:

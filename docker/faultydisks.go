@@ -27,7 +27,7 @@ const fuseDevice = "/dev/fuse"
 
 // checkFUSE refuses a rootless engine whose user may not open the device: neither may its agents.
 func (r *Runtime) checkFUSE(ctx context.Context, device string) error {
-	if runtime.GOOS != "linux" || cluster.ContainerHere() != "" || !r.rootless(ctx) {
+	if runtime.GOOS != "linux" || r.remote != nil || cluster.ContainerHere() != "" || !r.rootless(ctx) {
 		return nil // the engine is root, or sees other devices than this process
 	}
 	file, err := os.OpenFile(device, os.O_RDWR, 0)

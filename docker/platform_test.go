@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"strings"
 	"testing"
 	"testing/fstest"
 )
@@ -43,12 +42,5 @@ func TestForEngine(t *testing.T) {
 	}
 	if got, err := r.forEngine(t.Context(), "/bin/database", t.Logf); err != nil || got != "/bin/database" {
 		t.Errorf("another program: %s, %v", got, err)
-	}
-}
-
-func TestNew_SSH(t *testing.T) {
-	t.Setenv("DOCKER_HOST", "ssh://me@far")
-	if _, err := New(Options{}); err == nil || !strings.Contains(err.Error(), "schism must run on its machine") {
-		t.Errorf("%v", err)
 	}
 }

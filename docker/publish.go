@@ -25,7 +25,7 @@ func (c *Cluster) mustPublish(ctx context.Context, name string) (bool, error) {
 		return true, nil
 	case c.self != "":
 		return false, nil
-	case c.runtime.rootless(ctx):
+	case c.runtime.remote != nil || c.runtime.rootless(ctx):
 		return true, nil
 	}
 	seen, err := c.runtime.engine.NetworkInspect(ctx, name, network.InspectOptions{})

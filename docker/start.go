@@ -246,6 +246,9 @@ var boundedLog = container.LogConfig{Type: "json-file", Config: map[string]strin
 // checkReachable fails early if clients could not reach the nodes.
 func (c *Cluster) checkReachable(ctx context.Context) error {
 	switch {
+	case c.forwarded && c.runtime.remote != nil:
+		c.spec.Log("clients reach the nodes through ports of 127.0.0.1, which ssh forwards")
+		return c.tunnel(ctx)
 	case c.forwarded:
 		c.spec.Log("clients reach the nodes through ports of 127.0.0.1, which the engine forwards")
 		return nil // awaitReady connects to them
