@@ -18,9 +18,9 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
-	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/network"
 	"github.com/docker/docker/client"
 
@@ -47,6 +47,8 @@ type Runtime struct {
 	remote  *remote // nil: the engine is not reached over ssh
 	context string  // the docker context that names the engine; empty: none does
 	label   string  // labelRun; a test has its own, so that other runs ignore what it creates
+
+	podman atomic.Bool // set by Available: Podman can take seconds to report its version
 }
 
 // New returns a runtime. It does not connect to the engine yet.
@@ -114,18 +116,16 @@ func (r *Runtime) Available(ctx context.Context) (engine string, err error) {
 			r.address(), err)
 	}
 	name := "Docker Engine " + version.Version
-	if isPodman(version) {
-		name = "Podman " + version.Version
+	for _, part := range version.Components {
+		if part.Name == "Podman Engine" {
+			name = "Podman " + version.Version
+			r.podman.Store(true)
+		}
 	}
 	if r.rootless(answer) {
 		name += ", rootless"
 	}
 	return fmt.Sprintf("%s, API %s at %s", name, version.APIVersion, r.address()), nil
-}
-
-func isPodman(version types.Version) bool {
-	return slices.ContainsFunc(version.Components,
-		func(c types.ComponentVersion) bool { return c.Name == "Podman Engine" })
 }
 
 // rootless reports whether the engine runs as a normal user. Its networks are then not those of the

@@ -86,12 +86,8 @@ func (n *node) mountDisk(ctx context.Context, volumes map[string]string) error {
 // copy. Podman would use the empty folders below them: it mounts and fills volumes only when it
 // sets the container up, which attaching makes it do.
 func (n *node) mountVolumes(ctx context.Context) error {
-	if !n.cluster.spec.FaultyDisks {
+	if !n.cluster.spec.FaultyDisks || !n.cluster.runtime.podman.Load() {
 		return nil
-	}
-	version, err := n.cluster.runtime.engine.ServerVersion(ctx)
-	if err != nil || !isPodman(version) {
-		return err
 	}
 	stream, err := n.cluster.attachContainer(ctx, n.container, false)
 	if err != nil {

@@ -127,7 +127,10 @@ func TestPodman_AttachReason(t *testing.T) {
 
 func TestPodman_Disk(t *testing.T) {
 	n, requests := scriptedNode(t, map[string]string{
-		"version": `200 {"Components":[{"Name":"Podman Engine"}]}`, "attach": "101 "})
+		"version": `200 {"Os":"linux","Components":[{"Name":"Podman Engine"}]}`, "networks": "200 []", "attach": "101 "})
+	if _, err := n.cluster.runtime.Available(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 	if err := n.prepareDisk(t.Context(), new(container.HostConfig)); err != nil || strings.Contains(requests(), "size") {
 		t.Errorf("want a volume without a size: %s, %v", requests(), err)
 	}
