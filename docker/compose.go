@@ -40,7 +40,10 @@ func (c *Cluster) composeUp(ctx context.Context) error {
 			strings.Join(names, ", "))
 	}
 	project := c.fitted(c.spec.Program.Compose)
-	var err error
+	err := c.runtime.remote.checkMounts(project)
+	if err != nil {
+		return err
+	}
 	if c.project, err = encodeProject(project); err != nil {
 		return err
 	}

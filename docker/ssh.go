@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/docker/docker/client"
 
 	"schism/docker/mesh"
@@ -96,6 +97,20 @@ func socketPair() (net.Conn, *os.File, error) {
 		theirs.Close()
 	}
 	return conn, theirs, err
+}
+
+// checkMounts refuses services that mount files of this machine: the engine would give them empty
+// folders of its own. A nil remote accepts all.
+func (r *remote) checkMounts(project *types.Project) error {
+	for name, s := range project.Services {
+		for _, v := range s.Volumes {
+			if r != nil && v.Type == types.VolumeTypeBind {
+				return fmt.Errorf("the service %s mounts %s, but the engine at %s does not see the files of this "+
+					"machine; put them into the image, or run schism on that machine", name, v.Source, r.address)
+			}
+		}
+	}
+	return nil
 }
 
 // tunnel replaces the published ports of the engine's machine with ports of this one, which ssh

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/compose-spec/compose-go/v2/types"
+
 	"schism/cluster"
 )
 
@@ -48,5 +50,14 @@ func TestSSH_Tunnel(t *testing.T) {
 	}
 	if want := "-L " + c.nodes[0].published[firstPort] + ":127.0.0.1:1 "; !strings.Contains(args(), want) {
 		t.Errorf("ssh got %s, want %s", args(), want)
+	}
+}
+
+func TestSSH_Mounts(t *testing.T) {
+	for kind, refused := range map[string]bool{types.VolumeTypeBind: true, types.VolumeTypeVolume: false} {
+		project := &types.Project{Services: types.Services{"db": {Volumes: []types.ServiceVolumeConfig{{Type: kind}}}}}
+		if err := overSSH("ssh://far").remote.checkMounts(project); (err != nil) != refused {
+			t.Errorf("%s: %v", kind, err)
+		}
 	}
 }
