@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/docker/docker/api/types/container"
+
+	"schism/docker/netagent"
 )
 
 // The engine can copy files from and to a stopped container. The container's volume is included.
@@ -86,18 +88,28 @@ func (n *node) readFile(ctx context.Context, name string) (content []byte, about
 	return content, about, err
 }
 
+// locate returns the container and the path at which the engine finds a file of the node. Podman
+// does not mount a disk that can fail for a stopped container, but the holder always has it.
+func (n *node) locate(file string) (id, inside string) {
+	c := n.cluster
+	rest, onDisk := strings.CutPrefix(file+"/", path.Clean(c.data)+"/")
+	if onDisk && c.spec.FaultyDisks && c.runtime.podman.Load() {
+		return n.holder, path.Join(netagent.DiskPoint, "data", rest)
+	}
+	return n.container, file
+}
+
 // copyIn unpacks a tar archive in a directory. The files get the owners in the archive. With
 // CopyUIDGID, the engine would look up the image's user on its own machine.
 func (n *node) copyIn(ctx context.Context, folder string, packed io.Reader) error {
-	return n.cluster.runtime.engine.CopyToContainer(ctx, n.container, folder, packed, container.CopyToContainerOptions{})
+	id, inside := n.locate(folder)
+	return n.cluster.runtime.engine.CopyToContainer(ctx, id, inside, packed, container.CopyToContainerOptions{})
 }
 
 // copyOut calls each for all files at the path from.
 func (n *node) copyOut(ctx context.Context, from string, each func(*tar.Header, io.Reader) error) error {
-	if err := n.mountVolumes(ctx); err != nil {
-		return err
-	}
-	packed, _, err := n.cluster.runtime.engine.CopyFromContainer(ctx, n.container, from)
+	id, inside := n.locate(from)
+	packed, _, err := n.cluster.runtime.engine.CopyFromContainer(ctx, id, inside)
 	if err != nil {
 		return fmt.Errorf("cannot copy %s out of it: %w", from, err)
 	}

@@ -82,9 +82,8 @@ func (n *node) mountDisk(ctx context.Context, volumes map[string]string) error {
 	return nil
 }
 
-// mountVolumes lets copies reach the disk of a stopped node. Docker mounts its volumes for each
-// copy. Podman would use the empty folders below them: it mounts and fills volumes only when it
-// sets the container up, which attaching makes it do.
+// mountVolumes makes Podman mount the volumes of a new node, and fill them with the files of its
+// image, before the disk is saved. It does so only when it sets the container up, as for attaching.
 func (n *node) mountVolumes(ctx context.Context) error {
 	if !n.cluster.spec.FaultyDisks || !n.cluster.runtime.podman.Load() {
 		return nil

@@ -134,9 +134,16 @@ func TestPodman_Disk(t *testing.T) {
 	if err := n.prepareDisk(t.Context(), new(container.HostConfig)); err != nil || strings.Contains(requests(), "size") {
 		t.Errorf("want a volume without a size: %s, %v", requests(), err)
 	}
-	_, _ = n.cluster.ListFiles(t.Context(), "n1") // this engine has no files
-	if !strings.Contains(requests(), "attach archive") {
-		t.Errorf("the volumes were not mounted for the copy: %s", requests())
+	if err := n.mountVolumes(t.Context()); err != nil || !strings.Contains(requests(), "attach") {
+		t.Errorf("the volumes were not mounted: %s, %v", requests(), err)
+	}
+	n.holder, n.cluster.data = "holder", "/db"
+	for file, want := range map[string]string{
+		"/db": "holder:/disk/mounted/here/data", "/db/log": "holder:/disk/mounted/here/data/log", "/db2": "node:/db2",
+	} {
+		if id, inside := n.locate(file); id+":"+inside != want {
+			t.Errorf("%s is at %s:%s, want %s", file, id, inside, want)
+		}
 	}
 }
 
@@ -173,5 +180,15 @@ func TestFirstListening(t *testing.T) {
 	defer engine.Close()
 	if got := firstListening([]string{stale, live}); got != "unix://"+live {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestPodman_VolumeLabels(t *testing.T) {
+	n, requests := scriptedNode(t, map[string]string{"create": "500 enough"})
+	n.cluster.spec.FaultyDisks, n.cluster.spec.Dir = false, t.TempDir()
+	_ = n.cluster.createNode(t.Context(), n)
+	defer n.log.Close()
+	if !strings.Contains(requests(), `create{"Driver":"local","Labels":{`) {
+		t.Errorf("the volume was not created with its labels: %s", requests())
 	}
 }

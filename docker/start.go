@@ -264,6 +264,13 @@ func (c *Cluster) createNode(ctx context.Context, n *node) error {
 	if err != nil {
 		return err
 	}
+	// The volume keeps the data outside of the container's file system, whose driver may be slow or
+	// ignore fsync. Podman would leave out its labels if it created it along with the container.
+	if !c.spec.FaultyDisks { // else mountDisk has created it
+		if _, err := n.createVolume(ctx, n.volume, "", nil); err != nil {
+			return err
+		}
+	}
 	setup := c.spec.Program.Setup(c.view(n))
 	config := &container.Config{
 		Image:  c.image,
@@ -277,7 +284,7 @@ func (c *Cluster) createNode(ctx context.Context, n *node) error {
 	host := &container.HostConfig{
 		NetworkMode: container.NetworkMode(inHolder),
 		PidMode:     container.PidMode(inHolder), // so that the agent can stop and continue it
-		Mounts:      []mount.Mount{c.dataVolume(n)},
+		Mounts:      []mount.Mount{{Type: mount.TypeVolume, Source: n.volume, Target: c.data}},
 		LogConfig:   boundedLog,
 	}
 	if !c.spec.Program.InContainer() {
@@ -336,13 +343,6 @@ func (c *Cluster) startContainer(ctx context.Context, id string) error {
 // half-way, the engine might still do it, and nobody would know its id, or that it runs.
 func toTheEnd(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), undoTime)
-}
-
-// dataVolume keeps the node's data outside of the container's file system, whose driver may be slow
-// or not flush to disk what a program flushes.
-func (c *Cluster) dataVolume(n *node) mount.Mount {
-	return mount.Mount{Type: mount.TypeVolume, Source: n.volume, Target: c.data,
-		VolumeOptions: &mount.VolumeOptions{Labels: c.labels(n.name, "")}}
 }
 
 // view is the cluster as n sees it: every address is the node's own, there is nothing in between.
