@@ -73,7 +73,8 @@ func New(options Options) (*Runtime, error) {
 			return nil, fmt.Errorf("docker: cannot find the schism binary, which is also the net agent: %w", err)
 		}
 	}
-	return &Runtime{options: options, engine: engine, remote: chosen.remote, context: chosen.context, label: labelRun}, nil
+	return &Runtime{options: options, engine: engine, remote: chosen.remote, context: chosen.context,
+		label: labelRun}, nil
 }
 
 // Name implements cluster.Runtime.

@@ -55,7 +55,9 @@ func TestSSH_Tunnel(t *testing.T) {
 
 func TestSSH_Mounts(t *testing.T) {
 	for kind, refused := range map[string]bool{types.VolumeTypeBind: true, types.VolumeTypeVolume: false} {
-		project := &types.Project{Services: types.Services{"db": {Volumes: []types.ServiceVolumeConfig{{Type: kind}}}}}
+		var db types.ServiceConfig
+		db.Volumes = []types.ServiceVolumeConfig{{Type: kind}}
+		project := &types.Project{Services: types.Services{"db": db}}
 		if err := overSSH("ssh://far").remote.checkMounts(project); (err != nil) != refused {
 			t.Errorf("%s: %v", kind, err)
 		}

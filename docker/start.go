@@ -311,8 +311,8 @@ func (c *Cluster) create(ctx context.Context, name string, config *container.Con
 	return created.ID, err
 }
 
-// attachContainer connects to the streams of a container before it starts. Podman sets the container
-// up now. If that fails, the client library drops the reason, and only a start reports it.
+// attachContainer connects to the streams of a container before it starts. Podman sets it up
+// now. If that fails, the client library drops the reason, and only a start reports it.
 func (c *Cluster) attachContainer(ctx context.Context, id string, stdin bool) (types.HijackedResponse, error) {
 	stream, err := c.runtime.engine.ContainerAttach(ctx, id,
 		container.AttachOptions{Stream: true, Stdin: stdin, Stdout: true, Stderr: true})
