@@ -54,8 +54,18 @@ type Remover interface {
 	Driver
 	// Writes says for people what clients write to: "the tables a and b".
 	Writes() string
-	// Remove removes this, through the first node that accepts it.
+	// Remove removes this, and nothing else.
 	Remove(ctx context.Context, nodes []cluster.Node) error
+}
+
+// Prefix is reserved for the keys of schism in a database that has other data.
+const Prefix = "schism-scratch/"
+
+// Prefixer is a Remover for a database in which all users share one space of keys.
+type Prefixer interface {
+	Remover
+	// UsePrefix makes clients store each key behind Prefix. The history has the keys without it.
+	UsePrefix()
 }
 
 // Operations are the functions that a driver supports, such as history.Read, by the model of the

@@ -2,6 +2,8 @@ package run
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	"schism/clients"
 )
@@ -9,8 +11,18 @@ import (
 // removeTraces removes what clients wrote, if the database existed before the run and stays after
 // it.
 func (r *run) removeTraces(ctx context.Context) error {
-	if driver, ok := r.s.Client.Options.(clients.Remover); ok && r.s.Cluster.Kubernetes.Namespace != "" {
-		return driver.Remove(ctx, r.writers())
+	driver, ok := r.s.Client.Options.(clients.Remover)
+	if !ok || r.s.Cluster.Kubernetes.Namespace == "" {
+		return nil
+	}
+	nodes := r.writers()
+	for _, name := range r.s.Nodes() { // after a failover, only another node accepts writes
+		if !slices.Contains(r.s.Writers(), name) {
+			nodes = append(nodes, r.node(name))
+		}
+	}
+	if err := driver.Remove(ctx, nodes); err != nil {
+		return fmt.Errorf("cannot remove %s: %w", driver.Writes(), err)
 	}
 	return nil
 }
@@ -23,6 +35,6 @@ func (r *run) leave(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
 	defer cancel()
 	if err := r.removeTraces(ctx); err != nil {
-		r.log.Printf("! cannot remove what the clients wrote: %v", err)
+		r.log.Printf("! %v; the next run tries again", err)
 	}
 }

@@ -115,11 +115,18 @@ func (s *Scenario) checkPods(d *strictyaml.Document) {
 	}
 }
 
-// checkTraces reports a driver that would leave something in a database that stays.
+// checkTraces reports a driver that would leave something in a database that stays. It keeps the
+// keys of the other drivers apart from the data there.
 func (s *Scenario) checkTraces(d *strictyaml.Document) {
-	_, removes := s.Client.Options.(clients.Remover)
-	if s.Cluster.Kubernetes.Namespace != "" && s.Client.Options != nil && !removes {
-		d.Errorf("use one for SQL, or manifests, which get a namespace of their own", []any{&s.Client.Driver, &s.Client},
+	if s.Cluster.Kubernetes.Namespace == "" {
+		return
+	}
+	switch driver := s.Client.Options.(type) {
+	case clients.Prefixer:
+		driver.UsePrefix()
+	case clients.Remover, nil:
+	default:
+		d.Errorf("use manifests, which get a namespace of their own", []any{&s.Client.Driver, &s.Client},
 			"the driver %s cannot remove what it writes to a database that stays", s.Client.Driver)
 	}
 }

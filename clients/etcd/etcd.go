@@ -30,6 +30,8 @@ type Driver struct {
 	Username string       `yaml:"username,omitempty"` // empty: no authentication
 	Password string       `yaml:"password,omitempty"`
 	TLS      *clients.TLS `yaml:"tls,omitempty"`
+
+	prefix string // of all keys
 }
 
 var (

@@ -63,6 +63,8 @@ type found struct {
 }
 
 func (c *client) encode(op workload.Op) (t transaction, err error) {
+	prefix := c.driver.prefix
+	op.Key = prefix + op.Key
 	switch op.F {
 	case history.Read:
 		t.Success = []request{c.read(op.Key, op.ReadsAll())}
@@ -91,9 +93,9 @@ func (c *client) encode(op workload.Op) (t transaction, err error) {
 		}
 		for _, a := range all {
 			if a.Kind == history.Writes {
-				t.Success = append(t.Success, put(a.Register, op.Pad(a.Value)))
+				t.Success = append(t.Success, put(prefix+a.Register, op.Pad(a.Value)))
 			} else {
-				t.Success = append(t.Success, c.read(a.Register, false))
+				t.Success = append(t.Success, c.read(prefix+a.Register, false))
 			}
 		}
 	default:

@@ -71,7 +71,7 @@ func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
 			return true, err
 		}
 		_, err = c.stream.CreateStream(ctx, jetstream.StreamConfig{
-			Name: streamName, Subjects: []string{subject(">")}, Replicas: s.Replicas,
+			Name: streamName, Description: mark, Subjects: []string{subject(">")}, Replicas: s.Replicas,
 		})
 		if errors.Is(err, context.DeadlineExceeded) {
 			err = fmt.Errorf("no leader of JetStream has created the stream within %v", attemptTime)

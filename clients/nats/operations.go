@@ -93,7 +93,9 @@ func (c *client) find(ctx context.Context) (jetstream.Stream, error) {
 	if !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return s, err
 	}
-	later := jetstream.StreamConfig{Name: streamName + "-" + rand.Text(), Storage: jetstream.MemoryStorage}
+	later := jetstream.StreamConfig{
+		Name: streamName + "-" + rand.Text(), Description: mark, Storage: jetstream.MemoryStorage,
+	}
 	if _, err := c.stream.CreateStream(ctx, later); err != nil {
 		return nil, fmt.Errorf("stream not found, and no other can be created: %w", err)
 	}

@@ -20,6 +20,7 @@ return 1`
 
 // encode returns the command for an operation. Redis stores values as JSON texts.
 func (d *Driver) encode(op workload.Op) ([]any, error) {
+	op.Key = d.prefix + op.Key
 	value := string(op.Pad(op.Value))
 	switch op.F {
 	case history.Read:

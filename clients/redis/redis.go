@@ -31,6 +31,8 @@ type Driver struct {
 	Username string       `yaml:"username,omitempty"` // empty: the default user
 	Password string       `yaml:"password,omitempty"` // empty: no authentication
 	TLS      *clients.TLS `yaml:"tls,omitempty"`
+
+	prefix string // of all keys
 }
 
 var (
