@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -71,10 +72,10 @@ type refusal struct {
 
 func (r refusal) Error() string { return "the API server refuses: " + r.text }
 
-// isRefusal reports whether err is an answer with this HTTP status.
-func isRefusal(err error, code int) bool {
+// isRefusal reports whether err is an answer with one of these HTTP statuses.
+func isRefusal(err error, codes ...int) bool {
 	var r refusal
-	return errors.As(err, &r) && r.code == code
+	return errors.As(err, &r) && slices.Contains(codes, r.code)
 }
 
 // answerTime limits one request. A busy API server has taken several seconds.

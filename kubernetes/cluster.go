@@ -100,7 +100,8 @@ func (c *Cluster) startAgents(ctx context.Context) error {
 	for machine, name := range c.agents {
 		tasks = append(tasks, func() error {
 			err := c.create(ctx, agentPod(name, c.spec.Run, c.runtime.Image, machine))
-			if isRefusal(err, http.StatusForbidden) {
+			// Pod security, admission policies and webhooks each refuse with another status.
+			if isRefusal(err, http.StatusForbidden, http.StatusUnprocessableEntity, http.StatusBadRequest) {
 				return fmt.Errorf("the cluster does not allow privileged pods, which faults need: %w", err)
 			}
 			if err == nil {
@@ -164,6 +165,12 @@ func (c *Cluster) awaitPod(ctx context.Context, namespace, name string) (*pod, e
 		}
 		if err == nil {
 			missing = seen.missing()
+		}
+		if err == nil && !c.spec.Program.Running {
+			err = seen.cannotStart()
+		}
+		if isRefusal(err, http.StatusNotFound) { // a StatefulSet creates its pods one by one
+			missing, err = "it does not exist", nil
 		}
 		if err != nil && ctx.Err() == nil {
 			return nil, err

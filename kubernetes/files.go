@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,9 @@ func (c *Cluster) Exec(ctx context.Context, name string, command []string) (outp
 	return output, err
 }
 
+// data is the data folder of each node.
+func (c *Cluster) data() string { return cmp.Or(c.spec.Program.Data, dataFolder) }
+
 // whileStopped runs a script with a file of the data folder of a stopped node, which cannot start
 // meanwhile.
 func (c *Cluster) whileStopped(
@@ -47,7 +51,7 @@ func (c *Cluster) whileStopped(
 			return errors.New("cannot access its disk while it runs")
 		}
 		output, err = c.run(ctx, c.namespace, n.pod, "", in,
-			[]string{"sh", "-c", script, path.Join(dataFolder, path.Base(file))})
+			[]string{"sh", "-c", script, path.Join(c.data(), path.Base(file))})
 		return err
 	})
 	return output, err

@@ -80,8 +80,11 @@ func (p *foundProgram) watch(ctx context.Context) {
 		err := c.runtime.API.call(ctx, "GET", podPath(c.namespace, p.pod), nil, &seen)
 		if isRefusal(err, http.StatusNotFound) || err == nil && (seen.Metadata.UID != p.uid ||
 			seen.Metadata.DeletionTimestamp != "") {
-			c.spec.Report(cluster.Incident{Node: p.Name, Kind: cluster.DeadMan, What: "its pod was deleted or moved: " +
-				"faults and clients do not reach the new one"})
+			c.spec.Report(cluster.Incident{Node: p.Name, Kind: cluster.DeadMan, What: "lost its pod, which was " +
+				"deleted or moved, perhaps by an operator: its faults are over, and new ones do not reach it"})
+			if next, err := c.awaitPod(ctx, c.namespace, p.pod); err == nil {
+				p.ip.Store(&next.Status.PodIP) // what the clients wrote must still be removed
+			}
 			return
 		}
 		if err == nil {
@@ -136,7 +139,10 @@ func (n *node) find(ctx context.Context) error {
 	}
 	n.containers, n.container = seen.containers(), seen.Spec.Containers[0].Name
 	p.restarts.Store(seen.restarts())
+	if err := n.learn(seen); err != nil {
+		return err
+	}
 	go p.follow(c.life)
 	go p.watch(c.life)
-	return n.learn(seen)
+	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"os"
 	"strconv"
 	"sync"
+	"sync/atomic"
 
 	"schism/cluster"
 	"schism/docker/mesh"
@@ -24,8 +25,8 @@ type node struct {
 	container  string // in which commands run; "": the only one
 	uid        string
 	machine    string
-	containers []string   // ids of those that belong to the node
-	ip         netip.Addr // at which clients reach it
+	containers []string               // ids of those that belong to the node
+	ip         atomic.Pointer[string] // at which clients reach it
 	log        *os.File
 	program    program
 
@@ -71,13 +72,11 @@ func (n *node) startAgent(ctx context.Context) error {
 func (n *node) learn(seen *pod) error {
 	n.uid, n.machine = seen.Metadata.UID, seen.Spec.NodeName
 	n.Addresses = make(map[string]netip.Addr)
-	for i, given := range append([]struct{ IP string }{{seen.Status.PodIP}}, seen.Status.PodIPs...) {
+	n.ip.Store(&seen.Status.PodIP)
+	for _, given := range append([]struct{ IP string }{{seen.Status.PodIP}}, seen.Status.PodIPs...) {
 		ip, err := netip.ParseAddr(given.IP)
 		if err != nil {
 			return fmt.Errorf("its pod has the address %q: %w", given.IP, err)
-		}
-		if i == 0 {
-			n.ip = ip
 		}
 		family := "IPv4"
 		if ip.Is6() {
@@ -95,12 +94,12 @@ const firstPort = 7001
 // address returns where everything in the cluster reaches the node's i-th port.
 func (n *node) address(i int) string {
 	p := n.cluster.spec.Program.Ports[i]
-	return net.JoinHostPort(n.ip.String(), strconv.Itoa(cmp.Or(p.Numbers[n.Name], p.Number, firstPort+i)))
+	return net.JoinHostPort(*n.ip.Load(), strconv.Itoa(cmp.Or(p.Numbers[n.Name], p.Number, firstPort+i)))
 }
 
 func (n *node) view() cluster.View {
 	c := n.cluster
-	v := cluster.View{Node: n.Name, Nodes: c.Nodes(), Data: dataFolder, Dial: make(map[string]map[string]string)}
+	v := cluster.View{Node: n.Name, Nodes: c.Nodes(), Data: c.data(), Dial: make(map[string]map[string]string)}
 	for _, peer := range c.nodes {
 		v.Dial[peer.Name] = make(map[string]string)
 		for i, port := range c.spec.Program.Ports {

@@ -39,7 +39,7 @@ type containerStatus struct {
 
 type termination struct {
 	ExitCode, Signal int
-	Reason           string
+	Reason, Message  string
 	FinishedAt       time.Time
 }
 
@@ -70,6 +70,17 @@ func (p *pod) missing() string {
 		}
 	}
 	return strings.TrimSpace(p.Status.Phase + " " + p.Status.Message)
+}
+
+// cannotStart returns why the engine could not start a container, such as a missing program.
+func (p *pod) cannotStart() error {
+	for _, c := range p.Status.ContainerStatuses {
+		if t := c.LastState.Terminated; t != nil && t.Reason == "StartError" {
+			return fmt.Errorf("pod %s cannot start; for an image without a shell, write manifests: %s", p.Metadata.Name,
+				t.Message)
+		}
+	}
+	return nil
 }
 
 // containers are the ids of the pod's containers, without the name of the engine before them.
@@ -104,8 +115,8 @@ const folder = "/schism"
 const waitFor = `until [ -x ` + folder + `/schism ]; do sleep 0.1; done; exec "$0" "$@"`
 
 func newPod(name, run, role, image string, container, spec object) object {
-	all := object{"name": role, "image": image,
-		"volumeMounts": []object{{"name": "schism", "mountPath": folder}, {"name": "data", "mountPath": dataFolder}}}
+	all := object{"name": role, "image": image, "imagePullPolicy": "IfNotPresent",
+		"volumeMounts": mounts(dataFolder)}
 	for key, value := range container {
 		all[key] = value
 	}
@@ -120,10 +131,18 @@ func newPod(name, run, role, image string, container, spec object) object {
 		"metadata": object{"name": name, "labels": object{LabelRun: run, labelRole: role}}, "spec": whole}
 }
 
+func mounts(data string) []object {
+	return []object{{"name": "schism", "mountPath": folder}, {"name": "data", "mountPath": data}}
+}
+
 // nodePod waits, and keeps the address and the data of a node. The program of the node runs beside
 // its first process, so it can be killed and started without the kubelet.
-func nodePod(name, run, image string) object {
-	return newPod(name, run, "node", image, object{"command": []string{"sleep", fmt.Sprint(1 << 30)}}, object{
+func nodePod(name, run, node, image, data string) object {
+	container := object{"command": []string{"sleep", fmt.Sprint(1 << 30)}, "volumeMounts": mounts(data)}
+	return newPod(name, run, "node", image, container, object{
+		"hostname":              node,
+		"securityContext":       object{}, // the image keeps its user: PostgreSQL refuses to run as root
+		"shareProcessNamespace": true,     // unlike sleep, the pod's own first process reaps the orphans of a kill
 		// The nodes of a run are on different machines if possible.
 		"affinity": object{"podAntiAffinity": object{"preferredDuringSchedulingIgnoredDuringExecution": []object{{
 			"weight": 100, "podAffinityTerm": object{"topologyKey": "kubernetes.io/hostname",

@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,12 +57,15 @@ func (p *ownProgram) begin(ctx context.Context) error {
 func (p *ownProgram) prepare(ctx context.Context) error {
 	c := p.cluster
 	p.setup = c.spec.Program.Setup(p.view())
-	if err := c.send(ctx, p.pod, c.spec.Program.Binary, p.binary()); err != nil {
-		return err
+	if binary := c.spec.Program.Binary; binary != "" {
+		if err := c.send(ctx, p.pod, binary, p.binary()); err != nil {
+			return err
+		}
+		p.setup.Args = append([]string{binary}, p.setup.Args...)
 	}
 	for name, content := range p.setup.Files {
 		if !path.IsAbs(name) {
-			name = path.Join(dataFolder, name)
+			name = path.Join(c.data(), name)
 		}
 		_, err := c.run(ctx, c.namespace, p.pod, "", strings.NewReader(content),
 			[]string{"sh", "-c", `mkdir -p "$1" && cat >"$0"`, name, path.Dir(name)})
@@ -78,7 +82,11 @@ func (p *ownProgram) binary() string {
 
 // command gives a command the environment and the folder of the program.
 func (p *ownProgram) command(given []string) []string {
-	all := append([]string{"sh", "-c", `cd "$0" && exec env "$@"`, dataFolder}, p.setup.Env...)
+	dir := p.cluster.data()
+	if p.cluster.spec.Program.InContainer() {
+		dir = "." // an image has its own
+	}
+	all := append([]string{"sh", "-c", `cd "$0" && exec env "$@"`, dir}, p.setup.Env...)
 	if p.cluster.spec.Program.Calls(given) {
 		all, given = append(all, p.binary()), given[1:]
 	}
@@ -90,8 +98,7 @@ func (p *ownProgram) start(ctx context.Context) error {
 		return errors.New("cannot start it: it is already running")
 	}
 	c := p.cluster
-	s, err := c.runtime.API.exec(ctx, c.namespace, p.pod, "",
-		p.command(append([]string{c.spec.Program.Binary}, p.setup.Args...)))
+	s, err := c.runtime.API.exec(ctx, c.namespace, p.pod, "", p.command(p.setup.Args))
 	if err != nil {
 		return fmt.Errorf("cannot start it: %w", err)
 	}
@@ -152,7 +159,8 @@ func (p *ownProgram) kill(ctx context.Context) error {
 func (n *node) create(ctx context.Context) error {
 	c := n.cluster
 	n.pod, n.program = c.spec.Run+"-"+n.Name, &ownProgram{node: n}
-	if err := c.create(ctx, nodePod(n.pod, c.spec.Run, c.runtime.Image)); err != nil {
+	image := cmp.Or(c.spec.Program.Image, c.runtime.Image)
+	if err := c.create(ctx, nodePod(n.pod, c.spec.Run, n.Name, image, c.data())); err != nil {
 		return err
 	}
 	seen, err := c.awaitPod(ctx, c.namespace, n.pod)

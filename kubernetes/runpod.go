@@ -42,7 +42,7 @@ const (
 
 	// Receive is a script that writes its input to the program $0. The name appears when the whole
 	// program is there and can be executed.
-	Receive = `cat >"$0.part" && chmod 755 "$0.part" && mv "$0.part" "$0"`
+	Receive = `mkdir -p "${0%/*}" && cat >"$0.part" && chmod 755 "$0.part" && mv "$0.part" "$0"`
 
 	// Over is the last line that the pod prints.
 	Over = "schism: the run in this pod is over"
@@ -54,6 +54,7 @@ type Order struct {
 	Scenario string
 	Args     []string // of schism run
 	Env      []string
+	Path     []string // the folders of the programs that were sent
 }
 
 // Namespace is the namespace of a run. Its agents need privileges.
@@ -164,6 +165,7 @@ func carryOut(ctx context.Context, stderr io.Writer) error {
 	args := []string{"run", scenario, "--runtime", "kubernetes", "--out", runFolder}
 	cmd := exec.CommandContext(ctx, Program, append(args, order.Args...)...)
 	cmd.Env = append(os.Environ(), order.Env...)
+	cmd.Env = append(cmd.Env, "PATH="+strings.Join(append(order.Path, os.Getenv("PATH")), ":"))
 	cmd.Stderr = stderr
 	if err := cmd.Start(); err != nil {
 		return err

@@ -23,7 +23,7 @@ type Options struct {
 	Namespace string // for everything that a Runtime creates
 	// Pods is the namespace of nodes that schism does not start; "": Namespace.
 	Pods string
-	// Image has the programs sh, cat, chmod and sleep. schism and the nodes run in it.
+	// Image has a shell and its usual commands. schism runs in it, and nodes that are binaries.
 	Image string
 	// Binary is schism itself. It needs no shared libraries.
 	Binary string
@@ -80,11 +80,8 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 	if !validRun.MatchString(spec.Run) {
 		return nil, fmt.Errorf("kubernetes: invalid run name %q: want 1 to 40 characters of a-z, 0-9 and -", spec.Run)
 	}
-	err := spec.Program.Check()
-	if err == nil && spec.Program.InContainer() && !spec.Program.Running {
-		err = errors.New("it starts only binaries; for an image, name the manifests and pods: see docs/kubernetes.md")
-	}
-	if err != nil {
+	spec.Program = compiled(spec.Program)
+	if err := CheckProgram(spec.Program, spec.Nodes); err != nil {
 		return nil, fmt.Errorf("kubernetes: %w", err)
 	}
 	c := newCluster(r, spec)

@@ -12,8 +12,10 @@ import (
 	"time"
 
 	"schism/clients/exec"
+	"schism/cluster"
 	"schism/docker"
 	"schism/history"
+	"schism/kubernetes"
 	"schism/kubernetes/remote"
 )
 
@@ -31,6 +33,13 @@ func (r *run) runAway(ctx context.Context) (*Outcome, error) {
 	if _, program := r.s.Client.Options.(*exec.Driver); program {
 		return nil, errors.New("a client program stays on this machine, and cannot reach the pods: use a driver")
 	}
+	if err := r.s.LackingOn(r.runtime); err != nil {
+		return nil, fmt.Errorf("the kubernetes runtime lacks faults of the scenario: %w", err)
+	}
+	nodes := r.s.Cluster.Options.Program(r.o.Binary)
+	if err := kubernetes.CheckProgram(nodes, r.s.Nodes()); err != nil {
+		return nil, err
+	}
 	if place := r.s.Cluster.Kubernetes; place.Namespace != "" && !r.o.Yes {
 		return nil, fmt.Errorf("faults and clients would strike pods in the namespace %s, which schism did not create: "+
 			"look at `schism plan`, and add --yes", place.Namespace)
@@ -43,22 +52,38 @@ func (r *run) runAway(ctx context.Context) (*Outcome, error) {
 		return nil, err
 	}
 	there := remote.Run{ID: runID(time.Now()), Place: r.s.Cluster.Kubernetes, Scenario: text,
-		Dir: string(r.dir), Progress: r.o.Progress}
-	there.Program = func(ctx context.Context, architecture string) (string, error) {
-		return docker.Static(ctx, r.o.Binary, architecture, func(format string, args ...any) {
+		Dir: string(r.dir), Progress: receive(r.o.Progress)}
+	there.Programs = func(ctx context.Context, architecture string) ([]remote.Program, error) {
+		return r.programs(ctx, nodes, architecture, func(format string, args ...any) {
 			fmt.Fprintf(there.Progress, format+"\n", args...)
 		})
 	}
 	if r.o.StopOnAnomaly {
 		there.Args = append(there.Args, "--stop-on-anomaly")
 	}
-	if there.Progress == nil {
-		there.Progress = io.Discard
-	}
 	if err := there.Do(ctx); err != nil {
 		return nil, err
 	}
 	return judgeFetched(ctx, r.dir)
+}
+
+// programs returns what the pod of the run needs from this machine. schism is the last one, because
+// the run begins when it arrives.
+func (r *run) programs(
+	ctx context.Context, nodes cluster.Program, architecture string, log func(string, ...any),
+) (all []remote.Program, err error) {
+	switch {
+	case nodes.Module.Command != "":
+		binary, err := nodes.Module.Compile(ctx, architecture, log)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, remote.Program{From: binary, To: kubernetes.ModulePath(nodes.Module)})
+	case nodes.Binary != "" && nodes.Binary != r.o.Binary: // the scenario has its path, or a name on the PATH
+		all = append(all, remote.Program{From: nodes.Binary, To: nodes.Binary})
+	}
+	schism, err := docker.Static(ctx, r.o.Binary, architecture, log)
+	return append(all, remote.Program{From: schism, To: kubernetes.Program}), err
 }
 
 func judgeFetched(ctx context.Context, dir history.RunDir) (*Outcome, error) {
@@ -79,7 +104,7 @@ func Fetch(ctx context.Context, place, id, out string, progress io.Writer) (*Out
 	if err != nil {
 		return nil, err
 	}
-	if err := remote.Fetch(ctx, place, id, string(dir), progress); err != nil {
+	if err := remote.Fetch(ctx, place, id, string(dir), receive(progress)); err != nil {
 		return nil, err
 	}
 	return judgeFetched(ctx, dir)

@@ -28,8 +28,9 @@ type Moment struct {
 	At       time.Duration // since the clients started
 	Length   time.Duration // how long the clients should run
 	Rates    Rates
-	Faults   []string // active now: "partition n1 n2 | n3 n4 n5"
-	Leaders  string   // "n1 t2"; empty until the cluster runs, and if the system does not report a leader
+	Measured time.Duration // when the second of Rates ended
+	Faults   []string      // active now: "partition n1 n2 | n3 n4 n5"
+	Leaders  string        // "n1 t2"; empty until the cluster runs, and if the system does not report a leader
 }
 
 // Phase is a phase of a run.
@@ -101,6 +102,9 @@ func (s *viewState) setRates(r Rates) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.moment.Rates = r
+	if s.clock != nil {
+		s.moment.Measured = s.clock()
+	}
 }
 
 // addFault updates the faults if e is an event of a fault.

@@ -19,7 +19,9 @@ removes the run from the cluster. The cluster keeps it for 24 hours.
 		Example: "  schism fetch 20261224t091402-1a2b3c --context staging",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			outcome, err := run.Fetch(cmd.Context(), place, args[0], out, cmd.ErrOrStderr())
+			progress, done := watch(cmd, "")
+			outcome, err := run.Fetch(cmd.Context(), place, args[0], out, progress)
+			done()
 			if err != nil {
 				return err
 			}

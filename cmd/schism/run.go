@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker"
+	"schism/kubernetes"
 	"schism/run"
 	"schism/run/suite"
 	"schism/scenario"
@@ -168,6 +169,9 @@ func conclude(cmd *cobra.Command, outcome *run.Outcome) error {
 // prints a line at the end of each run.
 func watch(cmd *cobra.Command, title string) (progress io.Writer, done func()) {
 	w := cmd.ErrOrStderr()
+	if kubernetes.Inside() {
+		return run.Relay(w), func() {}
+	}
 	if s := newScreen(w); s != nil {
 		s.title, s.quiet = title, title != ""
 		return s, s.Close

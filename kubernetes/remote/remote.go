@@ -26,14 +26,17 @@ import (
 type Run struct {
 	ID    string // as of cluster.Spec.Run
 	Place kubernetes.Place
-	// Program returns schism for a Linux machine of this architecture, without shared libraries.
-	Program func(ctx context.Context, architecture string) (path string, err error)
+	// Programs returns what is sent, in order, to a Linux machine of this architecture.
+	Programs func(ctx context.Context, architecture string) ([]Program, error)
 
 	Scenario []byte   // with everything chosen
 	Args     []string // more arguments of schism run
 	Dir      string   // an empty folder for what the run leaves
 	Progress io.Writer
 }
+
+// Program is an executable, with its paths on this machine and in the pod of a run.
+type Program struct{ From, To string }
 
 // Do returns when the directory of the run is in r.Dir. If ctx ends, it asks the run to end early,
 // as an interrupt does.
@@ -43,6 +46,15 @@ func (r Run) Do(ctx context.Context) error {
 		return err
 	}
 	began := time.Now()
+	if err := k.allowed(ctx, rightsFor(namespaceOf(r.ID), r.Place.Namespace)); err != nil {
+		return err
+	}
+	if r.Place.Namespace != "" {
+		_, missing := Describe(ctx, r.Place)
+		if err := cmp.Or(missing, k.free(ctx, r.Place.Namespace)); err != nil {
+			return err
+		}
+	}
 	fmt.Fprintf(r.Progress, "cluster %s, namespace %s; if this command ends early, the run goes on: schism fetch %s "+
 		"--context %s\n", k.context, namespaceOf(r.ID), r.ID, k.context)
 	if err := r.send(ctx, k); err != nil {
@@ -60,7 +72,7 @@ func (r Run) Do(ctx context.Context) error {
 	})()
 	ctx = context.WithoutCancel(ctx)
 	if err := k.follow(ctx, r.ID, r.Progress); err != nil {
-		return fmt.Errorf("%w; the run goes on: schism fetch %s --context %s", err, r.ID, k.context)
+		return err
 	}
 	return k.bring(ctx, r.ID, r.Dir)
 }
@@ -73,7 +85,18 @@ func (r Run) send(ctx context.Context, k kubectl) error {
 	if err := k.create(ctx, r.ID, r.Place); err != nil {
 		return err
 	}
+	machine, err := k.inPod(ctx, r.ID, nil, "uname", "-m")
+	if err != nil {
+		return err
+	}
+	programs, err := r.Programs(ctx, architectureOf(strings.TrimSpace(machine)))
+	if err != nil {
+		return err
+	}
 	order := kubernetes.Order{Scenario: string(r.Scenario), Args: r.Args}
+	for _, p := range programs {
+		order.Path = append(order.Path, filepath.Dir(p.To))
+	}
 	for _, found := range variable.FindAllSubmatch(r.Scenario, -1) {
 		if value, set := os.LookupEnv(string(found[1])); set {
 			order.Env = append(order.Env, string(found[1])+"="+value)
@@ -86,20 +109,21 @@ func (r Run) send(ctx context.Context, k kubectl) error {
 	if _, err := k.inPod(ctx, r.ID, bytes.NewReader(text), "sh", "-c", `cat >"$0"`, kubernetes.OrderFile); err != nil {
 		return err
 	}
-	machine, err := k.inPod(ctx, r.ID, nil, "uname", "-m")
-	if err != nil {
-		return err
+	for _, p := range programs {
+		if err := k.upload(ctx, r.ID, p); err != nil {
+			return err
+		}
 	}
-	path, err := r.Program(ctx, architectureOf(strings.TrimSpace(machine)))
-	if err != nil {
-		return err
-	}
-	program, err := os.Open(path)
+	return nil
+}
+
+func (k kubectl) upload(ctx context.Context, id string, p Program) error {
+	program, err := os.Open(p.From)
 	if err != nil {
 		return err
 	}
 	defer program.Close()
-	_, err = k.inPod(ctx, r.ID, program, "sh", "-c", kubernetes.Receive, kubernetes.Program)
+	_, err = k.inPod(ctx, id, program, "sh", "-c", kubernetes.Receive, p.To)
 	return err
 }
 
@@ -142,9 +166,6 @@ func (k kubectl) create(ctx context.Context, id string, place kubernetes.Place) 
 		text, err := json.Marshal(v)
 		return bytes.NewReader(text), err
 	}
-	if err := k.free(ctx, place.Namespace); err != nil {
-		return err
-	}
 	text, err := encode(kubernetes.Namespace(namespaceOf(id), id))
 	if err != nil {
 		return err
@@ -175,9 +196,6 @@ func (k kubectl) create(ctx context.Context, id string, place kubernetes.Place) 
 // free returns an error if another run is at work in a namespace of others. Each such run has a
 // role there.
 func (k kubectl) free(ctx context.Context, namespace string) error {
-	if namespace == "" {
-		return nil
-	}
 	roles, err := k.run(ctx, nil, "get", "roles", "--namespace", namespace, "--selector", kubernetes.LabelRun, "--output",
 		"jsonpath={.items[*].metadata.name}")
 	if err != nil {
@@ -261,8 +279,13 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 		if over {
 			return nil
 		}
+		if strings.Contains(complaints.String(), "(NotFound)") {
+			return errors.New("the pod of the run was deleted with its history; its faults end by themselves, and " +
+				"`schism clean --runtime kubernetes` removes the rest")
+		}
 		if time.Since(last) > patience {
-			return failed("kubectl logs", err, complaints.String())
+			return fmt.Errorf("%w; the run goes on: schism fetch %s --context %s",
+				failed("kubectl logs", err, complaints.String()), id, k.context)
 		}
 		time.Sleep(time.Second)
 	}
@@ -317,7 +340,8 @@ func unpack(packed io.Reader, dir string) error {
 		if err != nil {
 			return err
 		}
-		if _, err = io.Copy(file, files); errors.Join(err, file.Close()) != nil {
+		_, err = io.Copy(file, files)
+		if err := errors.Join(err, file.Close()); err != nil {
 			return err
 		}
 	}
