@@ -275,6 +275,17 @@ func (c *Cluster) State(ctx context.Context, name string) (state cluster.State, 
 	return state, err
 }
 
+// Probe implements cluster.Cluster.
+func (c *Cluster) Probe(ctx context.Context, links []cluster.Link, wait time.Duration) (map[cluster.Link]bool, error) {
+	for _, n := range c.nodes {
+		touches := func(l cluster.Link) bool { return l.From == n.Name || l.To == n.Name }
+		if n.replaced.Load() && slices.ContainsFunc(links, touches) {
+			return nil, fmt.Errorf("kubernetes: %s: %w", n.Name, errReplaced)
+		}
+	}
+	return c.Mesh.Probe(ctx, links, wait)
+}
+
 // View implements cluster.Cluster.
 func (c *Cluster) View(name string) (cluster.View, error) {
 	n, err := c.node(name)

@@ -27,6 +27,9 @@ func (*foundProgram) ended() <-chan struct{} { return nil }
 func (*foundProgram) command(given []string) []string { return given }
 
 func (p *foundProgram) kill(ctx context.Context) error {
+	if p.replaced.Load() {
+		return errReplaced
+	}
 	if state, err := p.State(ctx); err != nil || state == cluster.Stopped {
 		return err
 	}
@@ -84,6 +87,7 @@ func (p *foundProgram) watch(ctx context.Context) {
 				"deleted or moved, perhaps by an operator: its faults are over, and new ones do not reach it"})
 			if next, err := c.awaitPod(ctx, c.namespace, p.pod); err == nil {
 				p.ip.Store(&next.Status.PodIP) // what the clients wrote must still be removed
+				p.replaced.Store(true)
 			}
 			return
 		}

@@ -4,6 +4,7 @@ package kubernetes
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -76,8 +77,9 @@ func TestFound_Operator(t *testing.T) {
 		`{"spec": {"template": {"spec": {"nodeName": "`+other+`"}}}}`)
 	kubectl(t, "delete", "--namespace", c.namespace, "pod/web-0", "--wait=false", "--ignore-not-found")
 	expect("deleted or moved")
-	clustertest.Eventually(t, "the address of the new pod", 2*time.Minute, func() (bool, string) {
+	clustertest.Eventually(t, "the new pod runs at its address", 2*time.Minute, func() (bool, string) {
 		now := c.Address("web-0", cluster.ClientPort)
-		return now != before, now
+		state, err := c.State(t.Context(), "web-0")
+		return now != before && state == cluster.Running, fmt.Sprint(now, state, err)
 	})
 }

@@ -29,6 +29,7 @@ type node struct {
 	ip         atomic.Pointer[string] // at which clients reach it
 	log        *os.File
 	program    program
+	replaced   atomic.Bool // a new pod with its name runs, which has no agent
 
 	mu sync.Mutex // held during a start or a kill
 }
@@ -108,6 +109,17 @@ func (n *node) view() cluster.View {
 	}
 	v.Listen = maps.Clone(v.Dial[n.Name])
 	return v
+}
+
+// errReplaced is why a fault cannot strike, or be measured.
+var errReplaced = errors.New("its pod was replaced, and faults do not reach the new one")
+
+// State asks the agent, unless that watches a pod which is gone.
+func (n *node) State(ctx context.Context) (cluster.State, error) {
+	if n.replaced.Load() {
+		return cluster.Running, nil
+	}
+	return n.Node.State(ctx)
 }
 
 // start starts the program of the node.

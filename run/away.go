@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"schism/clients/exec"
-	"schism/cluster"
 	"schism/docker"
 	"schism/history"
 	"schism/kubernetes"
@@ -36,8 +35,7 @@ func (r *run) runAway(ctx context.Context) (*Outcome, error) {
 	if err := r.s.LackingOn(r.runtime); err != nil {
 		return nil, fmt.Errorf("the kubernetes runtime lacks faults of the scenario: %w", err)
 	}
-	nodes := r.s.Cluster.Options.Program(r.o.Binary)
-	if err := kubernetes.CheckProgram(nodes, r.s.Nodes()); err != nil {
+	if err := r.s.CheckNodes(r.o.Binary); err != nil {
 		return nil, err
 	}
 	if place := r.s.Cluster.Kubernetes; place.Namespace != "" && !r.o.Yes {
@@ -54,7 +52,7 @@ func (r *run) runAway(ctx context.Context) (*Outcome, error) {
 	there := remote.Run{ID: runID(time.Now()), Place: r.s.Cluster.Kubernetes, Scenario: text,
 		Dir: string(r.dir), Progress: receive(r.o.Progress)}
 	there.Programs = func(ctx context.Context, architecture string) ([]remote.Program, error) {
-		return r.programs(ctx, nodes, architecture, func(format string, args ...any) {
+		return r.programs(ctx, architecture, func(format string, args ...any) {
 			fmt.Fprintf(there.Progress, format+"\n", args...)
 		})
 	}
@@ -70,9 +68,9 @@ func (r *run) runAway(ctx context.Context) (*Outcome, error) {
 // programs returns what the pod of the run needs from this machine. schism is the last one, because
 // the run begins when it arrives.
 func (r *run) programs(
-	ctx context.Context, nodes cluster.Program, architecture string, log func(string, ...any),
+	ctx context.Context, architecture string, log func(string, ...any),
 ) (all []remote.Program, err error) {
-	switch {
+	switch nodes := r.s.Cluster.Options.Program(r.o.Binary); {
 	case nodes.Module.Command != "":
 		binary, err := nodes.Module.Compile(ctx, architecture, log)
 		if err != nil {

@@ -131,6 +131,15 @@ func (s *Scenario) checkTraces(d *strictyaml.Document) {
 	}
 }
 
+// CheckNodes returns why the program of the nodes cannot start. binary is schism itself.
+func (s *Scenario) CheckNodes(binary string) error {
+	program := s.Cluster.Options.Program(binary)
+	if s.Cluster.Runtime == kubernetesRuntime {
+		return kubernetes.CheckProgram(program, s.Nodes())
+	}
+	return program.Check()
+}
+
 // Writes says what clients write to, in a database that stays.
 func (s *Scenario) Writes() string {
 	driver, _ := s.Client.Options.(clients.Remover) // checkTraces made sure

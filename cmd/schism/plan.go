@@ -43,7 +43,7 @@ picks, and which client sends an operation at what time.`,
 				return err
 			}
 			for _, one := range s.Combinations() {
-				if err := one.Cluster.Options.Program(binary).Check(); err != nil {
+				if err := one.CheckNodes(binary); err != nil {
 					return err
 				}
 			}

@@ -246,7 +246,7 @@ func (k kubectl) inPod(ctx context.Context, id string, in io.Reader, command ...
 // tries again for some minutes.
 func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 	const patience = 5 * time.Minute
-	shown, last := 0, time.Now()
+	shown, first, last := 0, "", time.Now()
 	for {
 		logs := k.command(ctx, "logs", "--namespace", namespaceOf(id), "--follow", kubernetes.RunPod)
 		var complaints bytes.Buffer
@@ -268,6 +268,9 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 			last = time.Now()
 			if over = strings.TrimSpace(line) == kubernetes.Over; over {
 				break
+			}
+			if n == 1 && line != first { // a new log: the pod was killed, or the cluster rotated the old one
+				shown, first = 0, line
 			}
 			if n > shown {
 				shown = n
