@@ -48,7 +48,7 @@ func TestPods_Mistakes(t *testing.T) {
 		"{kubernetes -> {runtime: docker, kubernetes":              "the runtime docker has no pods",
 		"namespace: shop, -> ":                                     "either a namespace or manifests",
 		"namespace: shop -> namespace: shop, manifests: [db.yaml]": "either a namespace or manifests",
-		"driver: postgres -> driver: raftkv":                       "cannot remove what it writes",
+		"driver: postgres -> driver: raft-kv":                      "cannot remove what it writes",
 		", port: 5432 -> ":                                         "port at which the pods serve clients is unknown",
 		", pods: [db-0, db-1] -> ":                                 "namespace and manifests are for pods",
 		"partition: [[db-0], rest] -> kill: leader":                "leader",

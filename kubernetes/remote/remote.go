@@ -242,6 +242,12 @@ func (k kubectl) inPod(ctx context.Context, id string, in io.Reader, command ...
 	return k.run(ctx, in, append(append(args, "--"), command...)...)
 }
 
+// notFound is what kubectl says about a pod or a namespace that does not exist.
+const notFound = "(NotFound)"
+
+var errDeleted = errors.New("the pod of the run was deleted with its history; its faults end by themselves, and " +
+	"`schism clean --runtime kubernetes` removes the rest")
+
 // follow copies what the run prints to out, until the run is over. If the connection breaks, it
 // tries again for some minutes.
 func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
@@ -282,9 +288,8 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 		if over {
 			return nil
 		}
-		if strings.Contains(complaints.String(), "(NotFound)") {
-			return errors.New("the pod of the run was deleted with its history; its faults end by themselves, and " +
-				"`schism clean --runtime kubernetes` removes the rest")
+		if strings.Contains(complaints.String(), notFound) {
+			return errDeleted
 		}
 		if time.Since(last) > patience {
 			return fmt.Errorf("%w; the run goes on: schism fetch %s --context %s",
@@ -310,6 +315,9 @@ func (k kubectl) bring(ctx context.Context, id, dir string) error {
 	unpacking := unpack(pipe, dir)
 	_, _ = io.Copy(io.Discard, pipe)
 	if err := packed.Wait(); err != nil {
+		if strings.Contains(complaints.String(), notFound) {
+			return errDeleted
+		}
 		return failed("kubectl exec schism pod pack", err, complaints.String())
 	}
 	if unpacking != nil {

@@ -47,8 +47,8 @@ func rightsFor(own, found string) (all []right) {
 	return all
 }
 
-// allowed returns an error that lists all rights that the user lacks. Without this check, a user who
-// may create namespaces but not delete them would leave one behind.
+// allowed returns an error that lists all rights that the user lacks. Without this check, a user
+// who may create namespaces but not delete them would leave one behind.
 func (k kubectl) allowed(ctx context.Context, rights []right) error {
 	var questions bytes.Buffer
 	for _, r := range rights {
