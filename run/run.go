@@ -436,7 +436,7 @@ func (r *run) newRunner() *workload.Runner {
 	options := w.Options()
 	options.Round = r.o.Round
 	r.generator = r.kind().New(options)
-	return &workload.Runner{
+	runner := &workload.Runner{
 		Nodes: r.s.Nodes(), Readers: r.s.Readers(), Writers: r.s.Writers(),
 		Clients: w.Clients, Loop: w.Loop, Rate: w.Rate, Retry: w.Retry, Once: w.Once,
 		Timeout: w.Timeout, Attempt: w.Attempt,
@@ -447,6 +447,10 @@ func (r *run) newRunner() *workload.Runner {
 		Dial:         r.dial,
 		FirstProcess: r.s.FirstProcess(),
 	}
+	if w.Watchers {
+		runner.Watch = r.kind().Look
+	}
+	return runner
 }
 
 func (r *run) node(name string) cluster.Node { return cluster.Node{Name: name, Cluster: r.cluster} }

@@ -244,6 +244,7 @@ func (s *Scenario) check(folder string, d *strictyaml.Document) {
 		s.Workload.Clients = clientsPerNode * s.Cluster.Nodes
 	}
 	s.Workload.check(d)
+	s.Workload.checkWatchers(s.Cluster.Nodes, d)
 	s.Nemesis.Check(s.Nodes(), s.Workload.Duration, d)
 	s.checkAbilities(d)
 	s.checkPlaces(d)

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -35,6 +36,8 @@ type WorkloadSpec struct {
 	Retry workload.Retry `yaml:"retry,omitempty"`
 	// Once is the number of clients that never retry. They stay at their nodes.
 	Once int `yaml:"once,omitempty"`
+	// Watchers lets the first client of each node stay there, and only read what was written last.
+	Watchers bool `yaml:"watchers,omitempty"`
 	// Stop ends the clients before Duration is over: after-faults, as soon as the schedule is.
 	Stop Stop `yaml:"stop,omitempty"`
 	Mix  Mix  `yaml:"mix"` // left out: the workload's own
@@ -113,6 +116,21 @@ func (w *WorkloadSpec) check(d *strictyaml.Document) {
 		if w.Retry == workload.RetryFresh {
 			refuseFresh(kind, []any{&w.Retry, w}, d)
 		}
+	}
+}
+
+// checkWatchers reports watchers that have nothing to read, or leave a node without other clients.
+func (w *WorkloadSpec) checkWatchers(nodes int, d *strictyaml.Document) {
+	if !w.Watchers {
+		return
+	}
+	if mix := w.Options().Mix; mix[history.Read]+mix[history.Txn] == 0 {
+		d.Errorf("leave them out, or use a workload and a mix with reads", []any{&w.Watchers, w},
+			"watchers only read, but this workload has no reads")
+	}
+	if w.Clients < 2*nodes {
+		d.Errorf(fmt.Sprintf("write clients: %d, or more", 2*nodes), []any{&w.Watchers, w},
+			"each of the %d nodes needs a client beside its watcher, but there are only %d clients", nodes, w.Clients)
 	}
 }
 

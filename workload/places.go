@@ -20,7 +20,7 @@ type connection struct {
 // sit connects client i to its nodes, which are those of each list in turn.
 func (r *Runner) sit(i int) seat {
 	mode := r.Retry
-	if i >= r.Clients-r.Once {
+	if i >= r.Clients-r.Once || r.watches(i) {
 		mode = RetryNone
 	}
 	at := func(nodes []string) *connection {

@@ -47,11 +47,14 @@ type Runner struct {
 	// Readers are the nodes at which clients read, and Writers those at which they do everything else.
 	// Empty: Nodes.
 	Readers, Writers []string
+	// Watch returns a read of a key, for the watchers. If it is nil, there are none.
+	Watch func(key string) Op
 	// FirstProcess is the number of the first process. After an unknown outcome, a client gets a new
 	// process number, which is higher by Clients.
 	FirstProcess history.Process
 
-	seats []seat // that Open has connected
+	seats   []seat        // that Open has connected
+	written []chan string // for each watcher, the last written key, unless it has read that
 
 	mu      sync.Mutex // guards Generator and random
 	random  *rand.Rand
@@ -78,6 +81,9 @@ func (r *Runner) Run(ctx context.Context) error {
 		return err
 	}
 	r.random = Random(r.Seed)
+	for r.watches(len(r.written)) {
+		r.written = append(r.written, make(chan string, 1))
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	r.beginLoad(ctx)
 	ended := make(chan time.Time, 1)
@@ -144,14 +150,9 @@ func (r *Runner) client(ctx context.Context, i int) error {
 	seat := r.first(i)
 	defer func() { seat.close() }()
 	pause := firstPause
-	for turn := r.turn(ctx); turn != nil; turn = r.turn(ctx) {
-		op := r.draw()
-		at := seat.of(op)
-		if Prepare(ctx, at.Client); !r.begin(ctx, turn) {
-			break
-		}
+	for op, ok := r.next(ctx, i, seat); ok; op, ok = r.next(ctx, i, seat) {
 		began := time.Now()
-		a, err := r.operation(at, process, op)
+		a, err := r.operation(seat.of(op), process, op)
 		if err != nil {
 			return err
 		}
@@ -170,6 +171,20 @@ func (r *Runner) client(ctx context.Context, i int) error {
 		}
 	}
 	return nil
+}
+
+// next waits until client i may send, and returns its operation. ok is false if ctx has ended.
+func (r *Runner) next(ctx context.Context, i int, s seat) (op Op, ok bool) {
+	if r.watches(i) {
+		return r.nextWatch(ctx, i, s)
+	}
+	turn := r.turn(ctx)
+	if turn == nil {
+		return op, false
+	}
+	op = r.draw()
+	Prepare(ctx, s.of(op).Client)
+	return op, r.begin(ctx, turn)
 }
 
 // first is the seat that Open has connected, or a new one.
@@ -206,6 +221,7 @@ func (r *Runner) operation(at *connection, p history.Process, op Op) (Answer, er
 	}
 	r.mu.Lock()
 	r.Generator.Done(op, a)
+	r.noteWrite(op, a)
 	r.mu.Unlock()
 	return a, nil
 }

@@ -93,7 +93,7 @@ type Dial func(node string) Client
 type Generator interface {
 	// Next is the next operation.
 	Next(r *rand.Rand) Op
-	// Done receives the answer to an operation that Next made.
+	// Done receives the answer to an operation that Next made, or to a read of one of its keys.
 	Done(op Op, a Answer)
 	// Kinds returns the functions of the operations that Next makes.
 	Kinds() []string

@@ -1,0 +1,45 @@
+package workload
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/history"
+)
+
+// A node that answers reads but no writes soon has only clients that wait. Its watcher goes on, and
+// reads what the other node has just written.
+func TestWatchers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		rec, path := recorder(t)
+		system := &register{values: make(map[string]history.Value)}
+		r := &Runner{Nodes: []string{"n1", "n2"}, Clients: 4, Rate: 10, Timeout: time.Minute, Recorder: rec,
+			Watch: readKey, Generator: NewRegister(Options{Keys: 50, Mix: map[string]int{history.Write: 1}})}
+		r.Dial = func(node string) Client {
+			return clientFunc(func(ctx context.Context, op Op) Answer {
+				if node == "n1" && op.F != history.Read {
+					<-ctx.Done()
+					return Answer{Kind: history.Info, Error: "no answer"}
+				}
+				return system.apply(op)
+			})
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 5050*time.Millisecond)
+		defer cancel()
+		var written, read []string
+		for _, op := range played(ctx, t, r, path).Operations {
+			switch {
+			case op.F == history.Write && op.Outcome == history.OK:
+				written = append(written, op.Key)
+			case op.F == history.Read && op.Node == "n1":
+				read = append(read, op.Key)
+			}
+		}
+		if len(written) != 50 || !slices.Equal(read, written) {
+			t.Errorf("%d writes, want 50\nwritten at n2: %v\nread at n1:    %v", len(written), written, read)
+		}
+	})
+}
