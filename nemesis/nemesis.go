@@ -75,7 +75,7 @@ func (n *Nemesis) Late() int64 { return n.late.Load() }
 func (n *Nemesis) entry(ctx context.Context, began time.Time, rounds []Planned) error {
 	for _, p := range rounds {
 		sleep(ctx, p.At-clock.Since(ctx, began))
-		r := &round{n: n, entry: n.Schedule[p.Entry], place: p}
+		r := &round{n: n, entry: n.Schedule[p.Entry], place: p, around: make(map[string]*life)}
 		if err := r.play(ctx); err != nil {
 			return err
 		}
@@ -98,6 +98,7 @@ type life struct {
 	active time.Time     // when it was applied, on the clock of the run
 	await  func(ctx context.Context, c Condition, within time.Duration, known knownLeaders) (knownLeaders, error)
 	unmet  error // why its condition did not become true
+	over   bool  // a step inside has ended it
 	// meanwhile carries out the steps during which the fault lasts; nil: there are none.
 	meanwhile func(context.Context) error
 }
@@ -130,7 +131,7 @@ func (l *life) run(ctx context.Context) error {
 func (l *life) stay(ctx context.Context) error {
 	lasted := l.meanwhile != nil
 	if lasted {
-		if err := l.meanwhile(ctx); err != nil {
+		if err := l.meanwhile(ctx); err != nil || l.over {
 			return err
 		}
 	} else {
@@ -140,6 +141,16 @@ func (l *life) stay(ctx context.Context) error {
 		return nil
 	}
 	return l.prove(ctx, "at its end: ")
+}
+
+// endEarly measures the fault once more and ends it, while the steps inside it go on.
+func (l *life) endEarly(ctx context.Context) error {
+	if l.over {
+		return nil
+	}
+	err := errors.Join(l.prove(ctx, "at its end: "), l.end(ctx))
+	l.over = true
+	return err
 }
 
 // last lets the fault last for a time, or until its condition is true. It returns false if that
@@ -238,6 +249,9 @@ func (l *life) prove(ctx context.Context, prefix string) error {
 
 // end undoes the fault and measures that it is gone, even if the run has ended.
 func (l *life) end(ctx context.Context) error {
+	if l.over {
+		return nil
+	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoBound)
 	defer cancel()
 	if err := l.record(history.Info, history.FaultEnd, nil, "", nil); err != nil {

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -56,5 +57,36 @@ func TestOverlap_SameNode(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+// A step inside a fault can end it, so that a later fault lasts longer. Each ends only once.
+func TestEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		got := proofs(playControl(t, newFakeControl(), 0,
+			`{at: 0s, kill: n1, name: a, meanwhile: [{kill: [n2, n3], meanwhile: [{end: a}, {wait: 1s}, {end: a}]}]}`))
+		want := []string{
+			"kill true: 1 of 1 processes gone",
+			"kill true: 2 of 2 processes gone",
+			"kill true: at its end: 1 of 1 processes gone",
+			"kill true: 1 of 1 processes running again",
+			"kill true: at its end: 2 of 2 processes gone",
+			"kill true: 2 of 2 processes running again",
+		}
+		if !slices.EqualFunc(got, want, strings.HasSuffix) {
+			t.Errorf("\ngot  %q\nwant %q", got, want)
+		}
+	})
+}
+
+func TestEnd_Errors(t *testing.T) {
+	for text, want := range map[string]string{
+		"sequence: [{kill: n1, name: a}, {end: a}]":          "no fault around this step has the name a",
+		"kill: n1, name: a, meanwhile: [{end: a, wait: 1s}]": "end needs its own step",
+		"kill: n1, meanwhile: [{end: ''}]":                   "this step has no fault",
+	} {
+		if _, err := parse(t, "nemesis: [{at: 1s, "+text+"}]"); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s\n got  %v\n want %s", text, err, want)
+		}
 	}
 }

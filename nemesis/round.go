@@ -20,8 +20,9 @@ type round struct {
 	known knownLeaders
 	unmet error // a step that did not go as planned; the steps after it would not test what was intended
 
-	mark       int            // end of the board when the round began
-	background errgroup.Group // operations that run in the background
+	around     map[string]*life // the faults with steps inside, by their names
+	mark       int              // end of the board when the round began
+	background errgroup.Group   // operations that run in the background
 }
 
 // play carries out the round, and waits for its background operations.
@@ -73,6 +74,8 @@ func (r *round) step(ctx context.Context, step Step, number int) error {
 		return r.fault(ctx, step, number)
 	case r.unmet != nil:
 		return nil
+	case step.End != "":
+		return r.around[step.End].endEarly(ctx)
 	case step.Ask != nil:
 		return r.ask(ctx, step, number)
 	case step.Until == (Condition{}):
@@ -95,7 +98,7 @@ func (r *round) fault(ctx context.Context, step Step, number int) error {
 	played := len(step.Meanwhile) == 0
 	if !played {
 		l.meanwhile = func(ctx context.Context) error {
-			played = true
+			played, r.around[step.Name] = true, l
 			r.known = l.known
 			err := r.list(ctx, step.Meanwhile, number+1)
 			l.known = r.known
@@ -111,7 +114,9 @@ func (r *round) fault(ctx context.Context, step Step, number int) error {
 	if err != nil || played {
 		return err
 	}
-	if r.unmet == nil {
+	if r.unmet == nil && ctx.Err() != nil {
+		r.unmet = errEnded
+	} else if r.unmet == nil {
 		r.unmet = fmt.Errorf("%s did not strike", step.Fault)
 	}
 	return r.list(ctx, step.Meanwhile, number+1) // each is recorded as a fault that did not strike

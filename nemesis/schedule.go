@@ -30,11 +30,12 @@ type Entry struct {
 
 // Step is a fault, an operation, a wait of length For, or a condition that must become true within
 // For. A fault lasts for For, or until its condition is true, or as long as the steps in Meanwhile
-// take.
+// take. One of these can End it sooner.
 type Step struct {
 	Name      string        // by which later steps refer to the nodes of the fault; empty: none does
 	Fault     Fault         // nil: none
 	Ask       *Ask          // nil: none
+	End       string        // the name of a fault around this step, which ends now
 	Until     Condition     // the zero value: none
 	For       time.Duration // with Until: the time limit for the condition
 	Meanwhile []Step
@@ -248,9 +249,22 @@ func (e *Entry) check(nodes []string, d *strictyaml.Document) {
 		}
 		step.Until.check(nodes, d)
 	})
+	checkEnds(e.Steps, nil, d)
 	if round := plus(e.Length(), e.Jitter); e.Every > 0 && round > e.Every {
 		d.Errorf("increase every, or make the fault shorter", []any{&e.Every},
 			"a round can take %v, but the next one starts after %v", round, e.Every)
+	}
+}
+
+// checkEnds reports steps that end a fault which is not around them.
+func checkEnds(steps []Step, around []string, d *strictyaml.Document) {
+	for i := range steps {
+		s := &steps[i]
+		if s.End != "" && !slices.Contains(around, s.End) {
+			d.Errorf("name a fault, and end it from within its meanwhile", []any{&s.End},
+				"no fault around this step has the name %s", s.End)
+		}
+		checkEnds(s.Meanwhile, append(around, s.Name), d)
 	}
 }
 
@@ -289,6 +303,8 @@ func (s Step) String() string {
 	switch {
 	case s.Ask != nil:
 		parts = append(parts, s.Ask.String())
+	case s.End != "":
+		parts = append(parts, "end: "+s.End)
 	case len(s.Meanwhile) > 0:
 		parts = append(parts, "meanwhile:")
 	case s.Until != Condition{}:

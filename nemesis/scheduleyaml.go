@@ -86,6 +86,9 @@ func (s *Step) decode(n *yaml.Node, fields []strictyaml.Field, known []string, d
 		case "name":
 			had["name"] = f.Key
 			d.Value(f.Value, &s.Name)
+		case "end":
+			had["end"] = f.Key
+			d.Value(f.Value, &s.End)
 		case "until":
 			had["until"] = f.Key
 			d.Value(f.Value, &s.Until)
@@ -96,7 +99,7 @@ func (s *Step) decode(n *yaml.Node, fields []strictyaml.Field, known []string, d
 			had["meanwhile"] = f.Key
 			d.Value(f.Value, &s.Meanwhile)
 		default:
-			s.fault(f, append(known, "ask", "for", "meanwhile", "name", "wait", "until", "within"), d)
+			s.fault(f, append(known, "ask", "end", "for", "meanwhile", "name", "wait", "until", "within"), d)
 		}
 	}
 	if d.Failures() == before {
@@ -137,6 +140,9 @@ func (s *Step) checkFields(n *yaml.Node, had map[string]*yaml.Node, d *strictyam
 	case s.Ask != nil && (s.Fault != nil || len(had) > 0):
 		d.Fail(n, "write two steps", "an operation needs its own step")
 	case s.Ask != nil:
+	case had["end"] != nil && (s.Fault != nil || len(had) > 1):
+		d.Fail(had["end"], "write two steps", "end needs its own step")
+	case s.End != "":
 	case meanwhile != nil && s.Fault == nil:
 		d.Fail(meanwhile, "add a fault to the step", "meanwhile needs a fault in the same step")
 	case meanwhile != nil && (lasts != nil || until != nil):
@@ -221,6 +227,8 @@ func (s Step) marshal(n *yaml.Node) error {
 	switch {
 	case s.Ask != nil:
 		return add(n, "ask", s.Ask)
+	case s.End != "":
+		return add(n, "end", s.End)
 	case len(s.Meanwhile) > 0:
 		return add(n, "meanwhile", s.Meanwhile)
 	case s.Until != Condition{}:

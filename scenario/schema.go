@@ -270,9 +270,9 @@ func (g *schemer) step(others schema) schema {
 	span := g.of(reflect.TypeFor[time.Duration]())
 	properties := schema{
 		"for": span, "wait": span, "within": span, "name": schema{"type": "string"},
-		"until": g.of(reflect.TypeFor[nemesis.Condition]()),
+		"until": g.of(reflect.TypeFor[nemesis.Condition]()), "end": schema{"type": "string"},
 	}
-	needed := []string{"wait", "until"} // one of them, or of the faults, or a sequence
+	needed := []string{"wait", "until", "end"} // one of them, or of the faults, or a sequence
 	properties["ask"] = g.ask()
 	properties["meanwhile"] = schema{"type": "array", "minItems": 1, "items": g.ref("step")}
 	needed = append(needed, "ask")
