@@ -69,7 +69,7 @@ var imports = []struct {
 	}},
 	{"schism/run/hunt", []string{
 		"schism/run", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/checker/report", "schism/cluster",
-		"schism/configs/strictyaml", "schism/history", "schism/nemesis", "schism/workload",
+		"schism/configs/strictyaml", "schism/history", "schism/nemesis", "schism/systems", "schism/workload",
 	}},
 	{"schism", []string{"schism/run", "schism/scenario", "schism/clients", "schism/checker", "schism/checker/judge",
 		"schism/history"}},

@@ -1,31 +1,29 @@
 package nemesis
 
-import (
-	"math/rand/v2"
-	"regexp"
-	"strings"
-)
+// Form is how `schism hunt` writes a fault. It is empty for faults that need knowledge of the
+// system, for those that a correct system may not survive, and for elections and restarts, which
+// other faults cause too.
+type Form struct {
+	Class Class
+	// Weight is how often the hunt chooses the fault, compared with the others. It is low for faults
+	// that take long to prove, and for those with much the same effect as another one.
+	Weight int
+	// Text is the YAML of the fault. $(a|b) is a choice, $nodes a selector, $time a time near the
+	// time-outs of the system, and $rate the speed of a clock that the system just tolerates.
+	Text string
+}
 
-// Form is how a search writes a fault: its YAML, where $(a|b) is a choice, $nodes a selector, and
-// $node a selector of a single node. It is empty for faults that need knowledge of the system, for
-// those that a correct system may not survive, such as a monotonic clock at half its speed, and for
-// elections, which other faults cause too.
-type Form string
+// Class is what a fault does to a cluster. It decides which other faults can strike meanwhile.
+type Class int
+
+// The classes of faults.
+const (
+	StrainsNodes Class = iota + 1 // the nodes go on, with other clocks, disks or load
+	StrainsLinks                  // messages arrive late or damaged
+	CutsLinks                     // messages do not arrive
+	StopsNodes                    // the nodes do not answer
+	Maintains                     // as an operator does: it needs a cluster that works, and ends by itself
+)
 
 // links is the choice between the directions of a fault of links.
 const links = "$($nodes<->rest|$nodes->rest|rest->$nodes)"
-
-var (
-	choice      = regexp.MustCompile(`\$\(([^()]*)\)`)
-	placeholder = regexp.MustCompile(`\$nodes?`)
-)
-
-// Draw returns the YAML of a fault with random choices. nodes returns a selector, of a single node
-// if one is true.
-func (f Form) Draw(random *rand.Rand, nodes func(one bool) Selector) string {
-	text := choice.ReplaceAllStringFunc(string(f), func(choice string) string {
-		options := strings.Split(choice[len("$("):len(choice)-1], "|")
-		return options[random.IntN(len(options))]
-	})
-	return placeholder.ReplaceAllStringFunc(text, func(name string) string { return string(nodes(name == "$node")) })
-}

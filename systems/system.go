@@ -119,6 +119,13 @@ type Elector interface {
 	LeastElectionTimeout() time.Duration
 }
 
+// Drifting is a System that says how wrong the speed of a clock may be.
+type Drifting interface {
+	// ToleratedDrift is 0.1 if the system keeps its promises with clocks at 0.9 to 1.1 times the real
+	// speed.
+	ToleratedDrift() float64
+}
+
 // ControlPort is the name of the port of a Controllable system.
 const ControlPort = "control"
 

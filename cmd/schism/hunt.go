@@ -17,7 +17,6 @@ import (
 	"schism/history"
 	"schism/run"
 	"schism/run/hunt"
-	"schism/run/suite"
 	"schism/scenario"
 )
 
@@ -48,7 +47,7 @@ back. The result is a scenario for "schism run", and one without the cause that 
 		RunE:              func(cmd *cobra.Command, args []string) error { return f.run(cmd, args) },
 	}
 	flags := cmd.Flags()
-	flags.DurationVar(&f.state.For, "for", 30*time.Minute, "how long to search")
+	flags.DurationVar(&f.state.For, "for", 30*time.Minute, "how long to search; with --resume, how much longer")
 	flags.StringVar(&f.state.Runtime, "runtime", "",
 		"where the nodes run: auto, docker or process (default: from the scenario)")
 	flags.StringVar(&f.store, "store", "store", "the directory for hunts; each one gets a subdirectory")
@@ -57,7 +56,8 @@ back. The result is a scenario for "schism run", and one without the cause that 
 		"override a value in the scenario: --set workload.name=append; can be repeated")
 	flags.StringVar(&f.state.Variant, "variant", "", "the variant of the scenario, if it has variants")
 	flags.StringSliceVar(&f.state.Without, "without", nil, "faults that the hunt leaves out: power-loss,clock")
-	flags.IntVar(&f.options.Jobs, "jobs", suite.Jobs(), "how many scenarios run at the same time")
+	flags.IntVar(&f.options.Jobs, "jobs", 0,
+		"how many scenarios run at the same time (default: as many as the processors carry)")
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,
 		"end at the first anomaly; with --resume, the hunt makes it smaller")
 	flags.StringVar(&f.maxDisk, "max-disk", "2GB", "how much the directory of the hunt may hold")
@@ -71,7 +71,7 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	if f.options.MaxDisk, err = units.FromHumanSize(f.maxDisk); err != nil {
 		return fmt.Errorf("--max-disk %s: write a size such as 2GB", f.maxDisk)
 	}
-	if f.options.Jobs < 1 || f.state.For <= 0 {
+	if f.options.Jobs < 1 && cmd.Flags().Changed("jobs") || f.state.For <= 0 {
 		return errors.New("--jobs must be 1 or more, and --for longer than 0")
 	}
 	state, err := f.begin(cmd, args)
@@ -88,6 +88,7 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	state.Runtime = runtime.Name()
+	f.options.Jobs = cmp.Or(f.options.Jobs, hunt.Jobs(runtime))
 	f.options.Run.Runtime = state.Runtime
 	fmt.Fprintf(cmd.ErrOrStderr(), "The hunt takes %v, with %s at a time on the runtime %s. It keeps at most %s in %s\n",
 		(state.For - state.Spent).Round(time.Second), checker.ShowCount(f.options.Jobs, "run"), runtime.Name(), f.maxDisk,
@@ -108,6 +109,9 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("interrupted; `schism hunt --resume %s` goes on", f.options.Dir)
 	case len(state.Findings) > 0:
 		return exitWith(checker.ExitNotAsExpected)
+	case state.Verdicts[checker.Valid.String()] == 0:
+		fmt.Fprintln(cmd.ErrOrStderr(), "No run was valid, so the hunt proves nothing. Give it more time, or read its runs.")
+		return exitWith(checker.ExitUndecided)
 	}
 	return nil
 }
@@ -137,7 +141,17 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 	}
 	if f.resume != "" {
 		f.options.Dir = f.resume
-		return hunt.LoadState(f.resume)
+		state, err := hunt.LoadState(f.resume)
+		if err != nil {
+			return nil, err
+		}
+		if cmd.Flags().Changed("for") {
+			state.For = state.Spent + f.state.For
+		}
+		if state.Spent >= state.For {
+			return nil, fmt.Errorf("the time of the hunt in %s is up; give it more with --for 30m", f.resume)
+		}
+		return state, nil
 	}
 	file, text, err := scenarioText(args[0])
 	if err != nil {

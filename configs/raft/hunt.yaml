@@ -6,10 +6,12 @@ cluster:
   system: raft-kv
   options: {election-timeout: 300ms, control: true}
 vary:
-  cluster.options.snapshot-entries: [1, 20, 1000]
-  cluster.options.reads: [read-index, lease]
+  cluster.options.snapshot-entries: [2, 50, 1000]
+  cluster.options:
+    - {reads: read-index}
+    - {reads: lease}
+    - {reads: lease, clock-error: 0.5} # the hunt makes clocks as wrong as this allows
   cluster.options.pre-vote: [true, false]
   workload: # clients without a retry stay at a node that is cut off
     - {retry: none}
-    - {retry: same-identity}
     - {retry: same-identity, clients: 20, once: 10}

@@ -1,7 +1,10 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
+	"iter"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -16,35 +19,63 @@ import (
 
 // change makes a scenario a bit smaller.
 type change struct {
-	what  string // "without kill: leader"
-	steps bool   // it changes which faults there are
-	text  []byte // the scenario after it
+	*small        // the scenario after it
+	what   string // "without kill: leader"
+	nth    int    // of the changes with these words
+	steps  bool   // it changes which faults there are
 }
 
-// changes returns what could make a scenario smaller, the boldest changes first. Some of them make
-// no valid scenario.
-func changes(s *scenario.Scenario, text []byte) []change {
-	smaller := func(doc *yaml.Node) []edit { return append(shorterRun(s, doc), smallerValues(s, doc)...) }
-	var all []change
-	for k, list := range []func(doc *yaml.Node) []edit{
-		dropSteps, bareSteps, plainNodes, smaller, dropFields, shorterTimes,
-	} {
-		for i := 0; ; i++ { // each edit needs a document of its own
-			var doc yaml.Node
-			if err := yaml.Unmarshal(text, &doc); err != nil || len(doc.Content) == 0 {
-				return all
-			}
-			edits := list(doc.Content[0])
-			if i == len(edits) {
-				break
-			}
-			edits[i].do()
-			if changed, err := scenario.Layout(&doc); err == nil {
-				all = append(all, change{edits[i].what, k < 3, changed})
+// changes returns what could make a scenario smaller, the boldest changes first. free says which
+// settings may return to their usual values.
+func changes(now *small, free func(path string) bool) iter.Seq[change] {
+	smaller := func(doc *yaml.Node) []edit {
+		return slices.Concat(shorterRun(now.s, doc), dropFields(doc, free), smallerValues(now.s, doc), shorterTimes(doc))
+	}
+	ofSteps := func(doc *yaml.Node) []edit {
+		return slices.Concat(oneEpisode(doc), dropSteps(doc), bareSteps(doc), plainNodes(doc))
+	}
+	return func(yield func(change) bool) {
+		count := make(map[string]int)
+		for k, list := range []func(doc *yaml.Node) []edit{ofSteps, smaller} {
+			for i := 0; ; i++ {
+				what, text := edited(now.text, list, i)
+				if what == "" {
+					break
+				}
+				count[what]++
+				s, err := scenario.Parse("", text)
+				if err == nil && fair(now.s, s) && !yield(change{&small{s, text}, what, count[what], k == 0}) {
+					return
+				}
 			}
 		}
 	}
-	return all
+}
+
+// edited returns a text after the ith edit of a list. what is empty if there are fewer.
+func edited(text []byte, list func(doc *yaml.Node) []edit, i int) (what string, changed []byte) {
+	var doc yaml.Node
+	if err := yaml.Unmarshal(text, &doc); err != nil {
+		return "", nil
+	}
+	edits := list(doc.Content[0])
+	if i >= len(edits) {
+		return "", nil
+	}
+	edits[i].do()
+	changed, _ = scenario.Layout(&doc) // an empty text is no scenario
+	return edits[i].what, changed
+}
+
+// fair reports whether a changed scenario tests the same system, with faults that it must survive.
+func fair(before, s *scenario.Scenario) bool {
+	ok := s.Cluster.Name() == before.Cluster.Name()
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if clock, is := step.Fault.(*nemesis.Clock); is && math.Abs(clock.Rate-1) > drift(s)+1e-9 {
+			ok = false
+		}
+	})
+	return ok
 }
 
 // edit is a change of a document that is not made yet.
@@ -93,12 +124,33 @@ func lists(doc *yaml.Node) (all []*yaml.Node) {
 	return append([]*yaml.Node{schedule}, all...)
 }
 
-// dropSteps removes all faults, then halves of a list of steps, then single steps.
+// oneEpisode removes all faults, or keeps a single episode. The last one comes first, because a run
+// ends at its first anomaly.
+func oneEpisode(doc *yaml.Node) []edit {
+	schedule := field(doc, "nemesis")
+	if schedule == nil {
+		return nil
+	}
+	edits := []edit{{"without faults", func() { withoutFaults(doc) }}}
+	for _, entry := range schedule.Content {
+		steps := field(entry, "sequence")
+		if steps == nil || len(steps.Content) == 1 {
+			continue
+		}
+		for _, step := range slices.Backward(steps.Content) {
+			if hasFault(step) {
+				edits = append(edits, edit{"only " + words([]*yaml.Node{step}), func() {
+					schedule.Content, steps.Content = []*yaml.Node{entry}, []*yaml.Node{step}
+				}})
+			}
+		}
+	}
+	return edits
+}
+
+// dropSteps removes halves of a list of steps, then single steps.
 func dropSteps(doc *yaml.Node) []edit {
 	var edits []edit
-	if field(doc, "nemesis") != nil {
-		edits = append(edits, edit{"without faults", func() { withoutFaults(doc) }})
-	}
 	for _, list := range lists(doc) {
 		for size := (len(list.Content) + 1) / 2; size > 0; size /= 2 {
 			for i := 0; i < len(list.Content) && len(list.Content) > size; i += size {
@@ -113,7 +165,7 @@ func dropSteps(doc *yaml.Node) []edit {
 
 func withoutFaults(doc *yaml.Node) {
 	drop(doc, "nemesis")
-	put(doc, "workload", "duration", "10s")
+	put(doc, "workload", "duration", "5s")
 	drop(field(doc, "workload"), "stop")
 }
 
@@ -128,16 +180,19 @@ func bareSteps(doc *yaml.Node) []edit {
 			}
 			edits = append(edits, edit{"without " + words([]*yaml.Node{step}) + " around its steps", func() {
 				list.Content = slices.Replace(list.Content, i, i+1, inner.Content...)
-			}}, edit{"without the steps inside " + words([]*yaml.Node{step}), func() {
-				drop(step, "meanwhile")
-				step.Content = append(step.Content, scalar("for"), scalar("1s"))
-			}})
+			}}, edit{"without the steps inside " + words([]*yaml.Node{step}), func() { hollow(step) }})
 		}
 	}
 	return edits
 }
 
-var nodesOf = regexp.MustCompile(`nodes of [a-z]\b`)
+// hollow lets a fault last for a time instead of the steps inside it.
+func hollow(step *yaml.Node) {
+	drop(step, "meanwhile")
+	step.Content = append(step.Content, scalar("for"), scalar("1s"))
+}
+
+var nodesOf = regexp.MustCompile(`nodes of \w+`)
 
 // plainNodes replaces the nodes of an earlier step by other ones, so that this step is not needed,
 // and shapes of partitions by two groups.
@@ -152,7 +207,7 @@ func plainNodes(doc *yaml.Node) []edit {
 			}})
 		}
 		if again := nodesOf.FindString(n.Value); again != "" {
-			for _, selector := range []nemesis.Selector{nemesis.Leader, nemesis.One, nemesis.Majority, nemesis.All} {
+			for _, selector := range []nemesis.Selector{nemesis.Leader, nemesis.One, nemesis.All} {
 				edits = append(edits, edit{fmt.Sprintf("%s in place of the %s", selector, again),
 					func() { n.Value = strings.ReplaceAll(n.Value, again, string(selector)) }})
 			}
@@ -165,26 +220,21 @@ func plainNodes(doc *yaml.Node) []edit {
 	return edits
 }
 
-// words names the faults among some steps.
+// words names some steps. Of several, it names only the faults.
 func words(steps []*yaml.Node) string {
 	var names []string
 	for _, step := range steps {
-		text := "a pause"
-		for i := 0; i+1 < len(step.Content); i += 2 {
-			if key := step.Content[i].Value; isFault(key) {
-				value, _ := yaml.Marshal(step.Content[i+1])
-				text = key + ": " + strings.TrimSpace(string(value))
-			}
-		}
-		if !slices.Contains(names, text) {
-			names = append(names, text)
+		if len(steps) == 1 || hasFault(step) {
+			value, _ := yaml.Marshal(step.Content[1])
+			names = append(names, step.Content[0].Value+": "+strings.TrimSpace(string(value)))
 		}
 	}
-	return strings.Join(names, ", ")
+	return cmp.Or(strings.Join(slices.Compact(names), ", "), "some pauses")
 }
 
-func isFault(name string) bool {
-	return slices.ContainsFunc(nemesis.Kinds(), func(k nemesis.Kind) bool { return k.Name == name })
+// hasFault reports whether a step has a fault, which schism writes first.
+func hasFault(step *yaml.Node) bool {
+	return slices.Contains(nemesis.KindNames(), step.Content[0].Value)
 }
 
 func scalar(text string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: text} }
@@ -241,14 +291,14 @@ func kept() []string {
 }
 
 // dropFields returns settings to their usual values.
-func dropFields(doc *yaml.Node) []edit {
+func dropFields(doc *yaml.Node, free func(path string) bool) []edit {
 	var edits []edit
 	var visit func(n *yaml.Node, above string)
 	visit = func(n *yaml.Node, above string) {
 		for i := 0; i+1 < len(n.Content); i += 2 {
 			key, value := n.Content[i].Value, n.Content[i+1]
 			path := above + key
-			if !slices.ContainsFunc(kept(), func(k string) bool { return k == path || strings.HasPrefix(k, path+".") }) {
+			if free(path) && !slices.ContainsFunc(kept(), func(k string) bool { return within(k, path) }) {
 				edits = append(edits, edit{"without " + path, func() { drop(n, key) }})
 			}
 			if value.Kind == yaml.MappingNode {

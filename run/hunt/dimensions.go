@@ -1,25 +1,58 @@
 package hunt
 
-import "schism/workload"
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
 
-// dimension is a setting of every scenario, with values that make a difference.
+	"schism/history"
+	"schism/scenario"
+	"schism/workload"
+)
+
+// dimension is a setting of every scenario that makes a difference.
 type dimension struct {
-	path   string
-	values []string
+	path string
+	draw func(random *rand.Rand, soFar *scenario.Scenario) string
 }
 
 // dimensions returns what a hunt varies besides faults, in the order in which it chooses. Later
 // values must suit the earlier ones, else the setting keeps its default.
 func dimensions() []dimension {
+	revealing := []string{"append", "list-append", "register"} // these workloads show the most
 	return []dimension{
-		{"cluster.nodes", []string{"3", "5"}},
-		{"workload.name", append(workload.Names(), "append", "list-append", "register")}, // show the most
-		{"workload.mix", []string{"{read: 9, append: 1}", "{read: 1, append: 9}", "{read: 9, write: 1}",
-			"{read: 1, write: 1}", "{read: 1, cas: 1}", "{read: 9, add: 1}"}},
-		{"workload.clients", []string{"6", "20", "60"}},
-		{"workload.rate", []string{"200/s", "600/s"}},
-		{"workload.keys", []string{"1", "3", "20"}},
-		{"workload.timeout", []string{"500ms", "2s", "6s"}},
-		{"workload.aborts", []string{"0%", "10%"}},
+		{"cluster.nodes", oneOf("3", "3", "3", "5")},
+		{"workload.name", oneOf(append(workload.Names(), slices.Repeat(revealing, 4)...)...)},
+		{"workload.mix", drawMix},
+		{"workload.clients", oneOf("10", "20", "30", "30", "60")},
+		{"workload.watchers", oneOf("true")},
+		{"workload.rate", oneOf("150/s", "150/s", "150/s", "150/s", "600/s")},
+		{"workload.keys", oneOf("1", "3", "20")},
+		{"workload.timeout", oneOf("500ms", "500ms", "2s", "6s")},
+		{"workload.aborts", oneOf("0%", "10%")},
 	}
+}
+
+func oneOf(values ...string) func(*rand.Rand, *scenario.Scenario) string {
+	return func(random *rand.Rand, _ *scenario.Scenario) string { return pick(random, values) }
+}
+
+// drawMix gives each operation of the workload a share, and leaves some out if there are many.
+// Reads are mostly few, because the watchers read too.
+func drawMix(random *rand.Rand, s *scenario.Scenario) string {
+	kind, _ := workload.Find(s.Workload.Name) // Parse has checked the name
+	left := len(kind.Mix)
+	var shares []string
+	for _, f := range slices.Sorted(maps.Keys(kind.Mix)) {
+		share := pick(random, []int{4, 9})
+		if f == history.Read {
+			share = pick(random, []int{1, 1, 1, 4, 20})
+		} else if left > 2 && random.IntN(3) == 0 {
+			share, left = 0, left-1
+		}
+		shares = append(shares, fmt.Sprintf("%s: %d", f, share))
+	}
+	return "{" + strings.Join(shares, ", ") + "}"
 }

@@ -9,7 +9,7 @@ import (
 	"schism/scenario"
 )
 
-// maxDraws limits how many schedules are drawn until one fits the system. Usually every third does.
+// maxDraws limits how many schedules are drawn until one fits the system. Most of them do.
 const maxDraws = 1000
 
 // groupSize is how many runs in turn use one cluster.
@@ -22,24 +22,29 @@ func (s *space) draw(seed uint64, n int) (*scenario.Scenario, error) {
 	ofGroup := rand.New(rand.NewPCG(seed+1, uint64((n-1)/groupSize)))
 	combination := ofGroup.IntN(s.combinations)
 	set := []string{fmt.Sprintf("name=%s-%d", s.name, n), fmt.Sprintf("seed=%d", 1+random.IntN(1_000_000))}
+	calm, err := s.parse(combination, set...)
+	if err != nil {
+		return nil, err
+	}
 	for _, d := range s.open {
 		of := random
 		if strings.HasPrefix(d.path, "cluster.") {
 			of = ofGroup
 		}
-		next := append(slices.Clip(set), d.path+"="+pick(of, d.values))
-		if _, err := s.parse(combination, next...); err == nil {
-			set = next
+		next := append(slices.Clip(set), d.path+"="+d.draw(of, calm))
+		if with, err := s.parse(combination, next...); err == nil {
+			set, calm = next, with
 		}
 	}
-	var err error
+	kinds := s.kinds
+	if ofGroup.IntN(2) == 0 || len(kinds) == 0 { // disks that can fail make the whole run slower
+		kinds = slices.Concat(kinds, s.ofDisks)
+	}
 	for range maxDraws {
 		var one *scenario.Scenario
-		if one, err = s.parse(combination, append(slices.Clip(set), "nemesis="+s.schedule(random))...); err == nil {
-			if one.Shortest() <= most {
-				return one, nil
-			}
-			err = fmt.Errorf("it takes %v", one.Shortest())
+		one, err = s.parse(combination, append(slices.Clip(set), "nemesis="+s.schedule(random, calm, kinds))...)
+		if err == nil {
+			return one, nil
 		}
 	}
 	return nil, fmt.Errorf("no random schedule suits the system; the last one: %w", err)

@@ -2,9 +2,11 @@ package hunt
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -56,7 +58,11 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 			return err
 		}
 	}
-	t, err := h.repeat(ctx, now.s, f, confirm, confirm)
+	t, err := h.repeat(ctx, now.s, f, every, confirm)
+	if err == nil && t.found == 0 { // a race may need more attempts
+		t, err = h.repeat(ctx, now.s, f, every, confirm)
+		t.runs += confirm
+	}
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
@@ -66,6 +72,9 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 		return nil
 	}
 	h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
+	if err := h.write(f, now, t); err != nil {
+		return err
+	}
 	share := float64(t.found) / float64(t.runs)
 	if now, err = h.shrink(ctx, now, f, share); err != nil || ctx.Err() != nil {
 		return err
@@ -79,7 +88,11 @@ func (h *hunt) conclude(ctx context.Context, f *Finding, now *small) error {
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
-	t, err := h.repeat(ctx, now.s, f, lastCheck, lastCheck)
+	t, err := h.repeat(ctx, now.s, f, every, lastCheck)
+	if err == nil && t.found == 0 { // it is rare, but it has come back before
+		t, err = h.repeat(ctx, now.s, f, 1, 3*lastCheck)
+		t.runs += lastCheck
+	}
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
@@ -97,9 +110,13 @@ func (h *hunt) conclude(ctx context.Context, f *Finding, now *small) error {
 	return nil
 }
 
-// control returns the scenario that differs least from now and is always valid, and the difference.
+// control returns a scenario that is always valid, and how it differs from now: it lacks as few
+// faults as possible, or else a setting.
 func (h *hunt) control(ctx context.Context, now *small, f *Finding) (string, *small, error) {
-	for _, c := range changes(now.s, now.text) {
+	all := slices.Collect(changes(now, func(string) bool { return true }))
+	lacks := func(c change) int { return cmp.Or(len(faults(now.s))-len(faults(c.s)), math.MaxInt) }
+	slices.SortStableFunc(all, func(a, b change) int { return cmp.Compare(lacks(a), lacks(b)) })
+	for _, c := range all {
 		next, err := compact(c.text)
 		if err != nil || bytes.Equal(next.text, now.text) || ctx.Err() != nil {
 			continue

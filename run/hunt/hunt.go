@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,6 +39,15 @@ type Options struct {
 	Show func(State)
 }
 
+// Jobs returns how many runs at a time a machine carries. Child processes mostly wait, and a run
+// takes a third of a processor. With more, clients become too slow to see what lasts only a moment.
+func Jobs(on cluster.Runtime) int {
+	if on.Name() == "process" {
+		return 5 * runtime.NumCPU() / 2
+	}
+	return runtime.NumCPU()
+}
+
 // hunt is a hunt that goes on.
 type hunt struct {
 	*space
@@ -57,9 +67,9 @@ type hunt struct {
 type player func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error)
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
-func Run(ctx context.Context, state *State, runtime cluster.Runtime, o Options) error {
+func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error {
 	s, err := survey(Base{
-		Path: state.File, Text: []byte(state.Text), Variant: state.Variant, Set: state.Set, Runtime: runtime,
+		Path: state.File, Text: []byte(state.Text), Variant: state.Variant, Set: state.Set, Runtime: on,
 		Without: state.Without, Flat: o.Flat,
 	})
 	if err != nil {
@@ -110,6 +120,8 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 
 // search draws and runs scenarios, several at a time, until a run finds an anomaly or ctx ends.
 func (h *hunt) search(ctx context.Context) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
 	workers, ctx := errgroup.WithContext(ctx)
 	for range h.o.Jobs {
 		workers.Go(func() error {
@@ -118,6 +130,7 @@ func (h *hunt) search(ctx context.Context) error {
 					return err
 				}
 			}
+			stop() // the finding is worth more than the other runs
 			return nil
 		})
 	}
@@ -142,6 +155,9 @@ func (h *hunt) runGroup(ctx context.Context) error {
 		result, err := h.once(ctx, s, h.runDir(n), on)
 		if err != nil {
 			return err
+		}
+		if ctx.Err() != nil && (result == nil || result.Verdict != checker.Invalid) {
+			return os.RemoveAll(h.runDir(n)) // the end of the hunt has cut it short
 		}
 		if err := h.judged(n, result); err != nil {
 			return err
@@ -199,6 +215,9 @@ func (h *hunt) judged(n int, r *checker.Result) (err error) {
 			return
 		}
 		h.state.Verdicts[r.Verdict.String()]++
+		if r.Verdict == checker.Unknown {
+			h.o.Say("run %d is undecided: %s", n, message(r))
+		}
 		if r.Verdict != checker.Invalid {
 			return
 		}

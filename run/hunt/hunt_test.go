@@ -32,6 +32,7 @@ vary: {cluster.options.snapshot-entries: [1, 1000]}
 // soon.
 func few(t *testing.T) *space {
 	s := surveyed(t, store)
+	s.ofDisks = nil
 	s.kinds = slices.DeleteFunc(s.kinds, func(k nemesis.Kind) bool {
 		return !slices.Contains([]string{"kill", "partition", "pause"}, k.Name)
 	})

@@ -17,7 +17,7 @@ var (
 	measure = flag.Duration("measure", 0, "search for each defect of TestMeasure for so long at most")
 	flat    = flag.Bool("flat", false, "compare: no fault strikes during another one")
 	seeds   = flag.Int("seeds", 3, "hunts for each defect")
-	jobs    = flag.Int("jobs", 2, "runs at a time")
+	jobs    = flag.Int("jobs", Jobs(process.Runtime{}), "runs at a time")
 	only    = flag.String("defects", strings.Join(missed, ","), "what to search for; none is the store without a defect")
 )
 
@@ -31,8 +31,8 @@ var missed = []string{
 //
 //	go test ./run/hunt -run Measure -measure 10m -timeout 0 -v
 //
-// Each hunt adds a line to store/hunts/results at the top of the module. Start the command again to
-// go on after an interrupt.
+// Each hunt adds a line to store/hunts/results at the top of the module, and keeps its directory
+// there. Start the command again to go on after an interrupt.
 func TestMeasure(t *testing.T) {
 	if *measure == 0 {
 		t.Skip("it takes hours; start it with -measure 10m -timeout 0")
@@ -60,7 +60,11 @@ func TestMeasure(t *testing.T) {
 			if strings.Contains(string(known), name+":") {
 				continue
 			}
-			line := name + ": " + search(t, base, string(text), defect, uint64(seed+1))
+			dir := filepath.Join(store, strings.ReplaceAll(name, " ", "-"))
+			if err := os.RemoveAll(dir); err != nil { // of a hunt that was interrupted
+				t.Fatal(err)
+			}
+			line := name + ": " + search(t, dir, base, string(text), defect, uint64(seed+1))
 			t.Log(line)
 			if err := os.WriteFile(results, append(known, line+"\n"...), 0o644); err != nil {
 				t.Fatal(err)
@@ -70,13 +74,13 @@ func TestMeasure(t *testing.T) {
 }
 
 // search hunts for one defect, and says what it found.
-func search(t *testing.T, base, text, defect string, seed uint64) string {
+func search(t *testing.T, dir, base, text, defect string, seed uint64) string {
 	t.Helper()
-	state := &State{File: base, Text: text, For: *measure, Seed: seed}
+	state := &State{File: base, Text: text, For: *measure, Seed: seed, Runtime: "process"}
 	if defect != "none" {
 		state.Set = []string{"cluster.options.defects=[" + defect + "]"}
 	}
-	o := Options{Run: run.Options{Runtime: "process"}, Dir: t.TempDir(), Jobs: *jobs, MaxDisk: 1 << 30,
+	o := Options{Run: run.Options{Runtime: "process"}, Dir: dir, Jobs: *jobs, MaxDisk: 1 << 30,
 		StopOnAnomaly: true, Flat: *flat, Say: t.Logf}
 	if err := Run(t.Context(), state, process.Runtime{}, o); err != nil {
 		t.Fatal(err)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
@@ -46,7 +47,8 @@ func compact(text []byte) (*small, error) {
 	drop(doc.Content[0], "description")
 	for _, list := range lists(doc.Content[0]) {
 		for _, step := range list.Content {
-			if name := field(step, "name"); name != nil && !bytes.Contains(text, []byte("nodes of "+name.Value)) {
+			if name := field(step, "name"); name != nil && !bytes.Contains(text, []byte("nodes of "+name.Value)) &&
+				!bytes.Contains(text, []byte("end: "+name.Value)) {
 				drop(step, "name")
 			}
 		}
@@ -58,10 +60,18 @@ func compact(text []byte) (*small, error) {
 // tally counts the runs of one scenario.
 type tally struct{ found, valid, runs int }
 
-// repeat runs a scenario until enough runs have found an anomaly of the finding, at most so many
-// times. The last run that found it becomes the one of the finding.
+// open reports whether more runs can decide if enough of them find the anomaly.
+func (t tally) open(enough, times int) bool {
+	return t.runs < times && (enough == every || t.found < enough && t.found+times-t.runs >= enough)
+}
+
+// every, in place of a number of runs that is enough, lets all of them take place.
+const every = 0
+
+// repeat runs a scenario until it is clear whether enough of the runs find an anomaly of the
+// finding. The last run that found it becomes the one of the finding.
 func (h *hunt) repeat(ctx context.Context, s *scenario.Scenario, f *Finding, enough, times int) (t tally, err error) {
-	for t.found < enough && t.runs < times && ctx.Err() == nil {
+	for t.open(enough, times) && ctx.Err() == nil {
 		results := make([]*checker.Result, min(h.o.Jobs, times-t.runs))
 		var together errgroup.Group
 		for i := range results {
@@ -82,6 +92,7 @@ func (h *hunt) repeat(ctx context.Context, s *scenario.Scenario, f *Finding, eno
 			if r.Verdict == checker.Invalid && slices.ContainsFunc(names(r), same) {
 				t.found++
 				err = h.keep(h.trialDir(i), f)
+				f.Message = message(r)
 			} else if r.Verdict == checker.Valid {
 				t.valid++
 			}
@@ -105,22 +116,28 @@ func (h *hunt) keep(dir string, f *Finding) error {
 	return os.Rename(dir, h.path(f.Name))
 }
 
-// tries returns how many runs nearly always show an anomaly that this share of the runs shows.
-func tries(share float64) int {
-	if share >= 1 {
-		return 2
-	}
-	return min(8, max(2, int(math.Ceil(math.Log(0.05)/math.Log(1-share)))))
+// tries returns how many runs usually show an anomaly three times, if this share of them shows it.
+func tries(share float64) int { return int(min(12, math.Ceil(3/share))) }
+
+// attempt identifies a change while the rest of the scenario changes.
+type attempt struct {
+	what  string
+	nth   int
+	steps bool
 }
 
 // shrink makes the scenario of a finding smaller as long as it still finds the anomaly. share is
 // how many of its runs do so.
 func (h *hunt) shrink(ctx context.Context, now *small, f *Finding, share float64) (*small, error) {
-	rejected := make(map[string]bool) // by the words of the change
-	for ctx.Err() == nil {
+	rejected := make(map[attempt]bool)
+	for shrunk := false; ctx.Err() == nil; {
 		next, err := h.smaller(ctx, now, f, share, rejected)
-		if err != nil || next == nil {
+		if err != nil || next == nil && !shrunk {
 			return now, err
+		}
+		if shrunk = next != nil; !shrunk { // a step that was needed before may not be needed now
+			maps.DeleteFunc(rejected, func(a attempt, _ bool) bool { return a.steps })
+			continue
 		}
 		h.o.Say("  smaller: %s", next.what)
 		if now, err = compact(next.text); err != nil {
@@ -129,30 +146,32 @@ func (h *hunt) shrink(ctx context.Context, now *small, f *Finding, share float64
 		if err := h.write(f, now, tally{}); err != nil {
 			return now, err
 		}
-		if next.steps { // what was needed before may not be needed now
-			clear(rejected)
-		}
 	}
 	return now, nil
 }
 
-// smaller returns the first change after which the anomaly still comes back, or nil.
+// smaller returns the first change after which the anomaly still comes back, or nil. A single run
+// is not enough: the anomaly would become rarer with each lucky step.
+//
+// Settings of the user stay. Without `fsync: always`, a system loses writes for another reason.
 func (h *hunt) smaller(
-	ctx context.Context, now *small, f *Finding, share float64, rejected map[string]bool,
+	ctx context.Context, now *small, f *Finding, share float64, rejected map[attempt]bool,
 ) (*change, error) {
-	for _, c := range changes(now.s, now.text) {
-		s, err := scenario.Parse("", c.text)
-		if err != nil || rejected[c.what] {
-			continue // it is no valid scenario, or was tried before
+	times := max(tries(share), min(h.o.Jobs, lastCheck))
+	enough := max(2, int(math.Round(0.7*share*float64(times))))
+	for c := range changes(now, h.chooses) {
+		a := attempt{c.what, c.nth, c.steps}
+		if rejected[a] {
+			continue
 		}
-		t, err := h.repeat(ctx, s, f, 1, tries(share))
+		t, err := h.repeat(ctx, c.s, f, enough, times)
 		if err != nil || ctx.Err() != nil {
 			return nil, err
 		}
-		if t.found > 0 {
+		if t.found >= enough {
 			return &c, nil
 		}
-		rejected[c.what] = true
+		rejected[a] = true
 	}
 	return nil, nil
 }

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
@@ -30,16 +31,18 @@ type Base struct {
 type space struct {
 	base         Base
 	name         string
-	combinations int // of the settings below vary
+	combinations int      // of the settings below vary
+	varied       []string // their paths
 	open         []dimension
-	kinds        []nemesis.Kind     // what the system and the runtime support
+	kinds        []nemesis.Kind     // what the system and the runtime support, without:
+	ofDisks      []nemesis.Kind     // those that need disks that can fail
 	selectors    []nemesis.Selector // what the system supports
 	leads        bool               // it says who leads
 }
 
 // fresh are the settings of a run before the hunt chooses any: nothing of what the file orders and
 // expects of a run stays.
-var fresh = []string{"nemesis=[]", "require={}", "expect={verdict: valid}", "workload.duration=2m",
+var fresh = []string{"nemesis=[]", "require={}", "expect={verdict: valid}", "workload.duration=10m",
 	"workload.stop=after-faults"}
 
 // survey finds out what can vary, by asking scenario.Parse about each setting and each fault.
@@ -56,28 +59,33 @@ func survey(b Base) (*space, error) {
 	}
 	s.name = strings.TrimSuffix(plain.Name, "-"+b.Variant) // parse adds it
 	s.combinations = len(plain.Combinations())
-	given, err := s.given(plain)
+	for _, c := range plain.Combinations() {
+		s.varied = slices.AppendSeq(s.varied, maps.Keys(c.Choice))
+	}
+	given, err := s.given()
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range dimensions() {
-		decides := func(path string) bool { return path == d.path || strings.HasPrefix(d.path, path+".") }
+		decides := func(path string) bool { return within(d.path, path) || within(path, d.path) }
 		if !slices.ContainsFunc(given, decides) {
 			s.open = append(s.open, d)
 		}
 	}
 	for _, selector := range nemesis.Selectors() {
-		if selector.Name != nemesis.Rest && s.supports("kill: "+string(selector.Name)) {
+		// There may be no former leader, and an episode returns to its nodes by itself.
+		if selector.Name != nemesis.Rest && selector.Name != nemesis.FormerLeader &&
+			s.with("kill: "+string(selector.Name)) != nil {
 			s.selectors = append(s.selectors, selector.Name)
 		}
 	}
 	s.leads = slices.Contains(s.selectors, nemesis.Leader)
 	for _, kind := range nemesis.Kinds() {
-		if kind.Form != "" && !slices.Contains(b.Without, kind.Name) && s.supports(s.example(kind)) {
-			s.kinds = append(s.kinds, kind)
+		if kind.Form.Text != "" && !slices.Contains(b.Without, kind.Name) {
+			s.add(kind)
 		}
 	}
-	if len(s.kinds) == 0 {
+	if len(s.kinds)+len(s.ofDisks) == 0 {
 		return nil, errors.New("no fault is left for the hunt")
 	}
 	return s, nil
@@ -87,11 +95,12 @@ func survey(b Base) (*space, error) {
 func (s *space) set(more ...string) []string { return slices.Concat(s.base.Set, fresh, more) }
 
 // given returns the paths of the settings that the user has decided.
-func (s *space) given(plain *scenario.Scenario) ([]string, error) {
+func (s *space) given() ([]string, error) {
 	paths, err := strictyaml.Paths(s.base.Path, s.base.Text)
-	for _, c := range plain.Combinations() {
-		paths = slices.AppendSeq(paths, maps.Keys(c.Choice))
+	for i, path := range paths {
+		paths[i] = strings.TrimPrefix(path, "variants."+s.base.Variant+".")
 	}
+	paths = append(paths, s.varied...)
 	for _, set := range s.base.Set {
 		path, _, _ := strings.Cut(set, "=")
 		paths = append(paths, path)
@@ -99,17 +108,40 @@ func (s *space) given(plain *scenario.Scenario) ([]string, error) {
 	return paths, err
 }
 
-// supports reports whether the system and the runtime support a fault.
-func (s *space) supports(fault string) bool {
+// with returns the scenario with one fault, or nil if the system or the runtime lacks that.
+func (s *space) with(fault string) *scenario.Scenario {
 	one, err := s.parse(0, "nemesis=[{sequence: [{"+fault+", for: 1s}]}]")
-	return err == nil && one.LackingOn(s.base.Runtime) == nil
+	if err != nil || one.LackingOn(s.base.Runtime) != nil {
+		return nil
+	}
+	return one
 }
 
-// example returns a fault of this kind, which needs no leader.
-func (s *space) example(k nemesis.Kind) string {
-	random := rand.New(rand.NewPCG(0, 0))
-	return k.Name + ": " + k.Form.Draw(random, func(bool) nemesis.Selector { return nemesis.One })
+// add adds a kind of fault, if it works here. It tries several forms, because some need more nodes
+// than others.
+func (s *space) add(k nemesis.Kind) {
+	w := &writer{random: rand.New(rand.NewPCG(0, 0)), beat: time.Second, drift: leastDrift}
+	for range 5 {
+		switch one := s.with((&episode{writer: w, letter: 'a'}).fault(k, nemesis.One)); {
+		case one == nil:
+			continue
+		case one.Nemesis.OnDisk():
+			s.ofDisks = append(s.ofDisks, k)
+		default:
+			s.kinds = append(s.kinds, k)
+		}
+		return
+	}
 }
+
+// chooses reports whether the hunt chooses a setting, and not the user.
+func (s *space) chooses(path string) bool {
+	return path == "seed" || slices.Contains(s.varied, path) ||
+		slices.ContainsFunc(s.open, func(d dimension) bool { return path == d.path })
+}
+
+// within reports whether a setting is another one, or a part of it.
+func within(path, outer string) bool { return path == outer || strings.HasPrefix(path, outer+".") }
 
 // parse reads the scenario with one combination of the settings that the user lets vary.
 func (s *space) parse(combination int, more ...string) (*scenario.Scenario, error) {

@@ -38,9 +38,11 @@ func struck(text []byte, dir history.RunDir) ([]byte, error) {
 				number++
 				place := fmt.Sprintf("%d.1.%d", i+1, number) // as nemesis.Planned.Place writes it
 				if inner := field(step, "meanwhile"); inner != nil {
-					visit(inner)
+					if visit(inner); len(inner.Content) == 0 {
+						hollow(step)
+					}
 				}
-				fault := slices.ContainsFunc(step.Content, func(n *yaml.Node) bool { return isFault(n.Value) })
+				fault := hasFault(step)
 				if fault && places[place] {
 					left++
 				}

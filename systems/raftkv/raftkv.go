@@ -55,6 +55,9 @@ func New() *Store {
 // LeastElectionTimeout returns the shortest time after which a node starts an election.
 func (r *Store) LeastElectionTimeout() time.Duration { return r.ElectionTimeout }
 
+// ToleratedDrift returns the error of clocks that leases allow for.
+func (r *Store) ToleratedDrift() float64 { return r.ClockError }
+
 // SwitchedOn returns the defects that are on.
 func (r *Store) SwitchedOn() []string { return r.Defects }
 

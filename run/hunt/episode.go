@@ -1,0 +1,177 @@
+package hunt
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/nemesis"
+)
+
+// An episode is a few faults inside each other, most of them at the same nodes:
+//
+//	a strain, under which the cluster goes on    delay: {by: 200ms, links: rest->leader}
+//	  a failure, to which it must react            partition: [the same nodes, rest]
+//	    a second one, while it does so               kill: leader
+//
+// Independent faults seldom meet at one node within one time-out, and many of them hide each other.
+// A delay inside a cut has no effect, for example, but a cut inside a delay has.
+type episode struct {
+	*writer
+	victims  nemesis.Selector
+	letter   rune   // of the names of its faults: a1, a2
+	faults   int    // so far
+	chosenBy string // the name of the fault that has chosen the victims
+	mild     bool   // the cluster must still work under the strain
+}
+
+// same stands for the victims of the episode.
+const same nemesis.Selector = ""
+
+// How long faults last, in beats.
+const (
+	unnoticed = 1.0 / 3
+	nearly    = 3.0 / 4 // long enough to be noticed
+	failover  = 2.5     // the others have taken over
+	outage    = 20      // longer than the time-outs of clients, too
+)
+
+// episode writes one episode, as a single step.
+func (w *writer) episode() string {
+	e := &episode{writer: w, victims: w.selector(), letter: 'a' + rune(w.episodes)}
+	w.episodes++
+	strain, strained := w.kind(nemesis.StrainsNodes, nemesis.StrainsLinks)
+	failure, fails := w.kind(nemesis.CutsLinks, nemesis.StopsNodes, nemesis.Maintains)
+	if strings.Contains(strain.Form.Text, "$rate") { // a node starts again with a clock that is right
+		failure, fails = w.kind(nemesis.CutsLinks)
+	}
+	switch {
+	case !fails && !strained:
+		return w.wait(failover)
+	case !fails || strained && w.base.Flat && w.chance(40):
+		return e.lasting(e.fault(strain, same))
+	case !strained || w.base.Flat || w.chance(30):
+		return e.failure(failure, 80)
+	}
+	e.mild = failure.Form.Class == nemesis.Maintains
+	outer := e.fault(strain, same)
+	if e.chosenBy == "" { // a strain of all nodes, such as another load, needs time to have an effect
+		return during(outer, e.wait(1), e.failure(failure, 50))
+	}
+	return during(outer, e.failure(failure, 10))
+}
+
+// failure writes a failure of the victims. percent is the chance of a second one during it.
+func (e *episode) failure(kind nemesis.Kind, percent int) string {
+	first := e.fault(kind, same)
+	if kind.Form.Class == nemesis.Maintains {
+		return "{" + first + "}"
+	}
+	second, ok := e.kind(nemesis.CutsLinks, nemesis.StopsNodes)
+	if !ok || e.base.Flat || !e.chance(percent) {
+		return e.lasting(first)
+	}
+	stops := kind.Form.Class == nemesis.StopsNodes
+	deposes := e.elects && e.victims == nemesis.Leader && (stops || isolation.MatchString(first))
+	switch {
+	case deposes && e.chance(80): // the next leader fails, too, when it has hardly begun
+		return during(first, "{until: leader changed, within: 30s}", e.second(second, nemesis.Leader))
+	case stops && second.Form.Class == nemesis.StopsNodes:
+		return e.lasting(first) // a node that is down cannot be stopped
+	}
+	nodes := pick(e.random, []nemesis.Selector{same, nemesis.Minority, nemesis.Majority, nemesis.All})
+	return during(first, e.second(second, nodes), e.wait(1))
+}
+
+// isolation matches the cuts after which no other node hears the victims.
+var isolation = regexp.MustCompile(`^(partition: \[|one-way: \{from: )(leader|nodes of)`)
+
+// second writes a failure inside another one. It ends first, or lasts longer: then the victims of
+// the first one come back to a cluster that lacks other nodes.
+func (e *episode) second(kind nemesis.Kind, nodes nemesis.Selector) string {
+	first := e.name()
+	if e.chance(35) {
+		return e.lasting(e.fault(kind, nodes))
+	}
+	return during(e.fault(kind, nodes), "{end: "+first+"}", e.wait(failover/2))
+}
+
+// name returns the name of the last fault.
+func (e *episode) name() string { return fmt.Sprintf("%c%d", e.letter, e.faults) }
+
+func during(fault string, steps ...string) string {
+	return "{" + fault + ", meanwhile: [" + strings.Join(steps, ", ") + "]}"
+}
+
+// lasting writes a step without others inside.
+func (e *episode) lasting(fault string) string {
+	beats := pick(e.random, []float64{unnoticed, 1, 1, failover})
+	if e.chance(3) {
+		beats = min(outage, max(2*failover, float64(enoughTime/e.beat)))
+	}
+	return "{" + fault + ", for: " + e.spend(beats) + "}"
+}
+
+var choice = regexp.MustCompile(`\$\(([^()]*)\)`)
+
+// fault writes a fault of some nodes, with a random strength.
+func (e *episode) fault(kind nemesis.Kind, nodes nemesis.Selector) string {
+	text := kind.Name + ": " + kind.Form.Text
+	for choice.MatchString(text) { // inner ones first
+		text = choice.ReplaceAllStringFunc(text, func(choice string) string {
+			return pick(e.random, strings.Split(choice[len("$("):len(choice)-1], "|"))
+		})
+	}
+	e.faults++
+	switch all := nodes == nemesis.All || nodes == same && e.victims == nemesis.All; {
+	case all && strings.Contains(text, string(nemesis.Rest)):
+		nodes = nemesis.One
+	case nodes != same || !strings.Contains(text, "$nodes"):
+	case e.chosenBy != "":
+		nodes = nemesis.Selector("nodes of " + e.chosenBy)
+	default:
+		nodes, e.chosenBy = e.victims, e.name()
+	}
+	beats := pick(e.random, []float64{unnoticed, nearly, nearly, nearly, 2})
+	if e.mild {
+		beats = unnoticed
+	}
+	drift := math.Floor(100*e.drift) * pick(e.random, []float64{-1, -1, -1, 1})
+	return strings.NewReplacer(
+		"$nodes", string(nodes),
+		"$time", e.time(beats).String(),
+		"$rate", fmt.Sprint((100+drift)/100),
+	).Replace(text) + ", name: " + e.name()
+}
+
+// leastDrift is the smallest error of a clock that is worth an episode.
+const leastDrift = 0.05
+
+// kind chooses a fault of one of the classes, if the run has any.
+func (w *writer) kind(classes ...nemesis.Class) (kind nemesis.Kind, ok bool) {
+	var lots []nemesis.Kind
+	for _, k := range w.kinds {
+		if slices.Contains(classes, k.Form.Class) && (w.drift >= leastDrift || !strings.Contains(k.Form.Text, "$rate")) {
+			lots = append(lots, slices.Repeat([]nemesis.Kind{k}, k.Form.Weight)...)
+		}
+	}
+	if len(lots) == 0 {
+		return kind, false
+	}
+	return pick(w.random, lots), true
+}
+
+// selector chooses the victims of an episode. Most bugs need a fault of the leader.
+func (w *writer) selector() nemesis.Selector {
+	switch {
+	case w.chance(20):
+		return pick(w.random, w.selectors)
+	case w.chance(10):
+		return nemesis.All
+	case w.leads:
+		return nemesis.Leader
+	}
+	return nemesis.One
+}
