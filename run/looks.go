@@ -27,20 +27,17 @@ func (r *run) finalLooks(
 	keys := r.tally.used()
 	looks.Keys = len(keys)
 	for _, key := range keys {
-		missing, err = l.look(ctx, key)
-		if err != nil {
-			return looks, "", fmt.Errorf("final read of %s: %w", key, err)
-		}
-		if missing != "" {
-			missing = fmt.Sprintf("the final read of %s did not end, and brought nothing new for %v: %s", key, r.bounds.final,
-				missing)
-			r.log.Printf("%s", missing)
-			return looks, missing, nil
+		if missing, err = l.read(ctx, key); err != nil || missing != "" {
+			return looks, missing, err
 		}
 		if ctx.Err() != nil {
 			return looks, "", nil // another incident says why
 		}
 		looks.Read++
+	}
+	if missing, err = l.awaitMessages(ctx, keys); err != nil || missing != "" || ctx.Err() != nil {
+		looks.Read -= len(l.lacking(keys))
+		return looks, missing, err
 	}
 	for _, node := range slices.Sorted(maps.Keys(l.late)) {
 		if missing, err = l.lookLate(ctx, node); err != nil || missing != "" {
@@ -68,9 +65,39 @@ func (l *looker) close() {
 	}
 }
 
-// look reads one key. A key whose reads remove what they return is read until nothing is left, and
-// until every message that must come out has done so, or nothing new has come for bounds.final.
-// Then the messages are lost, which the checker proves.
+// read is look, with the key in what it reports.
+func (l *looker) read(ctx context.Context, key string) (missing string, err error) {
+	if missing, err = l.look(ctx, key); err != nil {
+		return "", fmt.Errorf("final read of %s: %w", key, err)
+	}
+	if missing != "" {
+		missing = fmt.Sprintf("the final read of %s did not end, and brought nothing new for %v: %s", key, l.bounds.final,
+			missing)
+		l.log.Printf("%s", missing)
+	}
+	return missing, nil
+}
+
+// awaitMessages reads the queues in turn that still lack messages, until nothing new has come out
+// of any for bounds.final. Then the messages are lost, which the checker proves.
+func (l *looker) awaitMessages(ctx context.Context, keys []string) (missing string, err error) {
+	for news := time.Now(); len(l.lacking(keys)) > 0 && pause(ctx, finalPoll); {
+		seen, last := len(l.seen), time.Since(news) > l.bounds.final
+		for _, key := range l.lacking(keys) {
+			if missing, err = l.read(ctx, key); err != nil || missing != "" {
+				return missing, err
+			}
+		}
+		if len(l.seen) > seen {
+			news = time.Now()
+		} else if last {
+			break
+		}
+	}
+	return "", nil
+}
+
+// look reads one key. A key whose reads remove what they return is read until nothing is left.
 func (l *looker) look(ctx context.Context, key string) (missing string, err error) {
 	kind := l.kind()
 	for again := false; ctx.Err() == nil; again = true {
@@ -109,7 +136,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 		}
 		quiet := time.Since(l.progress) > l.bounds.final
 		switch {
-		case empty && !taken && (quiet || l.undelivered(key) == 0):
+		case empty && !taken:
 			l.progress = time.Now()
 			for _, node := range late {
 				l.late[node] = append(l.late[node], key)
@@ -153,12 +180,10 @@ func (l *looker) lookLate(ctx context.Context, node string) (missing string, err
 	return "", nil
 }
 
-// undelivered returns how many messages must still come out of a key.
-func (r *run) undelivered(key string) int {
-	if d, ok := r.generator.(workload.Deliverer); ok {
-		return d.Undelivered(key)
-	}
-	return 0
+// lacking returns those of the keys out of which messages must still come.
+func (r *run) lacking(keys []string) []string {
+	d, ok := r.generator.(workload.Deliverer)
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !ok || d.Undelivered(key) == 0 })
 }
 
 // finalLook asks through the client of the node, which is replaced after a failure. took does not

@@ -52,10 +52,12 @@ type outlet struct {
 	heard
 	next func(asked int) workload.Answer
 	n    int
+	keys string // in the order in which they were asked for
 }
 
 func (o *outlet) Dial(cluster.Node) workload.Client { return o }
-func (o *outlet) Do(context.Context, workload.Op) workload.Answer {
+func (o *outlet) Do(_ context.Context, op workload.Op) workload.Answer {
+	o.keys += op.Key
 	o.n++
 	return o.next(o.n)
 }
@@ -121,6 +123,30 @@ func TestFinalLooks_EmptiesQueue(t *testing.T) {
 				t.Errorf("%+v after %d dequeues, missing %q, error %v", looks, driver.n, missing, err)
 			}
 		})
+	}
+}
+
+// The time for late messages runs for all queues together, and not for one after the other.
+func TestFinalLooks_QueuesInTurn(t *testing.T) {
+	s, err := scenario.Parse("s.yaml", []byte("name: e\nworkload: {name: queue, keys: 2}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ok := workload.Answer{Kind: history.OK, Value: history.Nil}
+	driver := &outlet{next: func(int) workload.Answer { return ok }}
+	r := &run{s: s, bounds: bounds{final: 300 * time.Millisecond}, session: clients.Alone(driver), tally: using("x", "y"),
+		generator: workload.NewBroker(workload.Options{Keys: 2})}
+	if r.rec, err = history.Create(filepath.Join(t.TempDir(), "history.jsonl"), history.Header{}); err != nil {
+		t.Fatal(err)
+	}
+	defer r.rec.Close()
+	for i, key := range s.Keys() {
+		r.generator.Done(workload.Op{F: history.Enqueue, Key: key, Value: history.Int(int64(i))}, ok)
+	}
+	looks, missing, err := r.finalLooks(t.Context(), 1,
+		func(context.Context) ([]string, error) { return []string{"n1"}, nil })
+	if err != nil || missing != "" || looks.Read != 2 || !strings.HasPrefix(driver.keys, "xyxy") {
+		t.Errorf("%+v after dequeues from %s, missing %q, error %v", looks, driver.keys, missing, err)
 	}
 }
 
