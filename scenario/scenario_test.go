@@ -159,6 +159,8 @@ func TestParse_Errors(t *testing.T) {
 			"of the system in the workload register"},
 		"nobody retries": {"duration: 5s", "duration: 5s\n  once: 2",
 			"s.yaml:7:9: once: 2 needs other clients that retry"},
+		"only watchers": {"duration: 5s", "duration: 5s\n  watchers: true\n  clients: 5",
+			"s.yaml:7:13: each of the 5 nodes needs a client beside its watcher, but there are only 5 clients"},
 		"all try once": {"duration: 5s", "duration: 5s\n  retry: same-identity\n  once: 10",
 			"s.yaml:8:9: once: 10 needs other clients that retry"},
 		"a negative share": {"duration: 5s", "duration: 5s\n  mix: {read: -1}",

@@ -1,0 +1,83 @@
+package hunt
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/cluster/process"
+	"schism/nemesis"
+	"schism/scenario"
+)
+
+// A mix and the values of a variant are the user's, too. Reads would break a promise that such a
+// system may not make.
+func TestDraw_KeepsMixAndVariant(t *testing.T) {
+	const text = `
+name: store
+workload: {name: set, mix: {append: 1}}
+variants: {few: {workload: {keys: 2}}}
+`
+	s, err := survey(Base{Path: "store.yaml", Text: []byte(text), Variant: "few", Runtime: process.Runtime{}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for n := range 10 {
+		one, err := s.draw(1, n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if w := one.Workload; w.Mix != (scenario.Mix{Append: 1}) || w.Watchers || w.Keys != 2 {
+			t.Errorf("run %d has the workload %+v", n, w)
+		}
+	}
+}
+
+// Clocks are as wrong as the system tolerates, and never more.
+func TestDraw_Clocks(t *testing.T) {
+	for tolerated, want := range map[string][]float64{"0.01": nil, "0.25": {0.75, 1.25}} {
+		s := surveyed(t, store, "cluster.options.clock-error="+tolerated)
+		var rates []float64
+		for n := range 30 {
+			one, err := s.draw(1, n)
+			if err != nil {
+				t.Fatal(err)
+			}
+			one.Nemesis.Each(func(step *nemesis.Step) {
+				if clock, ok := step.Fault.(*nemesis.Clock); ok {
+					rates = append(rates, clock.Rate)
+				}
+			})
+		}
+		if slices.Sort(rates); !slices.Equal(slices.Compact(rates), want) {
+			t.Errorf("clock-error: %s has the rates %v, want %v", tolerated, rates, want)
+		}
+	}
+}
+
+// A scenario loses only settings that the hunt chose, and none without which a correct system
+// fails.
+func TestChanges_Settings(t *testing.T) {
+	s := surveyed(t, `
+name: store
+cluster: {options: {control: true, reads: lease}}
+vary: {cluster.options.pre-vote: [true, false], cluster.options.clock-error: [0.01, 0.5]}
+`)
+	now, err := compact([]byte(`
+name: found
+cluster: {options: {control: true, reads: lease, pre-vote: false, clock-error: 0.5}}
+nemesis: [{at: 1s, sequence: [{clock: {at: leader, rate: 0.5}, for: 1s}]}]
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for c := range changes(now, s.chooses) {
+		if strings.HasPrefix(c.what, "without cluster") {
+			got = append(got, c.what)
+		}
+	}
+	if want := []string{"without cluster.options.pre-vote"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
