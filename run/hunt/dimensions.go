@@ -18,6 +18,11 @@ type dimension struct {
 	draw func(random *rand.Rand, soFar *scenario.Scenario) string
 }
 
+// decidedBy reports whether one of these settings gives the dimension a value, or a part of one.
+func (d dimension) decidedBy(paths []string) bool {
+	return slices.ContainsFunc(paths, func(path string) bool { return within(d.path, path) || within(path, d.path) })
+}
+
 // dimensions returns what a hunt varies besides faults, in the order in which it chooses. Later
 // values must suit the earlier ones, else the setting keeps its default.
 func dimensions() []dimension {

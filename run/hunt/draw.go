@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -27,6 +28,9 @@ func (s *space) draw(seed uint64, n int) (*scenario.Scenario, error) {
 		return nil, err
 	}
 	for _, d := range s.open {
+		if d.decidedBy(slices.Collect(maps.Keys(calm.Choice))) {
+			continue
+		}
 		of := random
 		if strings.HasPrefix(d.path, "cluster.") {
 			of = ofGroup

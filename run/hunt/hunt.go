@@ -43,7 +43,7 @@ type Options struct {
 // takes a third of a processor. With more, clients become too slow to see what lasts only a moment.
 func Jobs(on cluster.Runtime) int {
 	if on.Name() == "process" {
-		return 5 * runtime.NumCPU() / 2
+		return 2 * runtime.NumCPU()
 	}
 	return runtime.NumCPU()
 }
@@ -216,6 +216,7 @@ func (h *hunt) judged(n int, r *checker.Result) (err error) {
 		}
 		h.state.Verdicts[r.Verdict.String()]++
 		if r.Verdict == checker.Unknown {
+			h.state.Undecided = append(h.state.Undecided, n)
 			h.o.Say("run %d is undecided: %s", n, message(r))
 		}
 		if r.Verdict != checker.Invalid {

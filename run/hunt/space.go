@@ -67,8 +67,7 @@ func survey(b Base) (*space, error) {
 		return nil, err
 	}
 	for _, d := range dimensions() {
-		decides := func(path string) bool { return within(d.path, path) || within(path, d.path) }
-		if !slices.ContainsFunc(given, decides) {
+		if !d.decidedBy(given) {
 			s.open = append(s.open, d)
 		}
 	}
@@ -100,7 +99,6 @@ func (s *space) given() ([]string, error) {
 	for i, path := range paths {
 		paths[i] = strings.TrimPrefix(path, "variants."+s.base.Variant+".")
 	}
-	paths = append(paths, s.varied...)
 	for _, set := range s.base.Set {
 		path, _, _ := strings.Cut(set, "=")
 		paths = append(paths, path)

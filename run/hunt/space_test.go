@@ -33,6 +33,26 @@ variants: {few: {workload: {keys: 2}}}
 	}
 }
 
+// A setting that only some values below vary have is open in the others.
+func TestDraw_PartlyVaried(t *testing.T) {
+	s := surveyed(t, "name: store\nvary: {workload: [{retry: none}, {retry: same-identity, keys: 7}]}")
+	open := make(map[int]bool)
+	for n := range 40 {
+		one, err := s.draw(1, n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if w := one.Workload; w.Retry == "none" {
+			open[w.Keys] = true
+		} else if w.Keys != 7 {
+			t.Errorf("run %d has %d keys, want 7", n, w.Keys)
+		}
+	}
+	if len(open) < 2 {
+		t.Errorf("the runs without a retry have the numbers of keys %v, want several", open)
+	}
+}
+
 // Clocks are as wrong as the system tolerates, and never more.
 func TestDraw_Clocks(t *testing.T) {
 	for tolerated, want := range map[string][]float64{"0.01": nil, "0.25": {0.75, 1.25}} {

@@ -28,6 +28,8 @@ type State struct {
 	Runs     int            `json:"runs"` // the number of the last run
 	Verdicts map[string]int `json:"verdicts"`
 	Findings []*Finding     `json:"findings"`
+	// Undecided are the runs with the verdict unknown, such as those whose cluster never recovered.
+	Undecided []int `json:"undecided,omitempty"`
 }
 
 // Finding is one cause of anomalies.
