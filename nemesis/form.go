@@ -25,5 +25,6 @@ const (
 	Maintains                     // as an operator does: it needs a cluster that works, and ends by itself
 )
 
-// links is the choice between the directions of a fault of links.
-const links = "$($nodes<->rest|$nodes->rest|rest->$nodes)"
+// links is the choice between the directions of a fault of links. Late answers come twice: the
+// others still hear the node then, so it keeps its role while its knowledge gets old.
+const links = "$($nodes<->rest|$nodes->rest|rest->$nodes|rest->$nodes)"

@@ -60,7 +60,22 @@ func (w *writer) episode() string {
 	if e.chosenBy == "" { // a strain of all nodes, such as another load, needs time to have an effect
 		return during(outer, e.wait(1), e.failure(failure, 50))
 	}
-	return during(outer, e.failure(failure, 10))
+	return during(outer, e.failure(e.sparing(outer, failure), 10))
+}
+
+// sparing replaces a cut that would hide a strain of one direction by a cut of the other one.
+func (e *episode) sparing(strain string, failure nemesis.Kind) nemesis.Kind {
+	i := slices.IndexFunc(e.space.kinds, func(k nemesis.Kind) bool { return k.Name == "one-way" })
+	if i < 0 || failure.Form.Class != nemesis.CutsLinks || !strings.Contains(strain, "->") ||
+		strings.Contains(strain, "<->") {
+		return failure
+	}
+	oneWay := e.space.kinds[i]
+	oneWay.Form.Text = "{from: rest, to: $nodes}"
+	if strings.Contains(strain, "rest->") {
+		oneWay.Form.Text = "{from: $nodes, to: rest}"
+	}
+	return oneWay
 }
 
 // failure writes a failure of the victims. percent is the chance of a second one during it.
@@ -76,8 +91,9 @@ func (e *episode) failure(kind nemesis.Kind, percent int) string {
 	stops := kind.Form.Class == nemesis.StopsNodes
 	deposes := e.elects && e.victims == nemesis.Leader && (stops || isolation.MatchString(first))
 	switch {
-	case deposes && e.chance(80): // the next leader fails, too, when it has hardly begun
-		return during(first, "{until: leader changed, within: 30s}", e.second(second, nemesis.Leader))
+	case deposes && e.chance(80): // the next leader fails, too, when it has acknowledged a few writes
+		return during(first, "{until: leader changed, within: 30s}",
+			e.wait(pick(e.random, []float64{unnoticed / 2, unnoticed, unnoticed})), e.second(second, nemesis.Leader))
 	case stops && second.Form.Class == nemesis.StopsNodes:
 		return e.lasting(first) // a node that is down cannot be stopped
 	}
