@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -30,6 +31,9 @@ const (
 	FlipBits    DiskAction = "flip-bit"     // flips one random bit in each of the files
 	Truncate    DiskAction = "truncate"     // cuts each of the files at a random place
 )
+
+// ErrNoVolume is why a cluster cannot start with disks that can fail.
+var ErrNoVolume = errors.New("no volume")
 
 // FaultyDisks makes the disks of nodes fail. This needs Spec.FaultyDisks, because such disks are
 // slower than others. If the node has never written to its disk, no fault there can hit it:

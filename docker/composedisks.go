@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"schism/cluster"
 )
 
 // moveVolumes lets a fitted compose file use volumes on the disks of the nodes. It returns their
@@ -41,8 +43,9 @@ func (c *Cluster) moveVolumes(
 			}
 		}
 		if len(volumes[n]) == 0 {
-			return nil, fmt.Errorf("the node %s has no volume, so that no fault of its disk would hit anything: write "+
-				"volumes: [/data] below it in the compose file, with the folder where it keeps its data", n.name)
+			return nil, fmt.Errorf("the node %s has %w, so that no fault of its disk would hit anything: write "+
+				"volumes: [/data] below it in the compose file, with the folder where it keeps its data",
+				n.name, cluster.ErrNoVolume)
 		}
 		project.Services[n.name] = s
 	}

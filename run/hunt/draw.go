@@ -41,7 +41,8 @@ func (s *space) draw(seed uint64, n int) (*scenario.Scenario, error) {
 		}
 	}
 	kinds := s.kinds
-	if ofGroup.IntN(2) == 0 || len(kinds) == 0 { // disks that can fail make the whole run slower
+	// Disks that can fail make the whole run slower, so only half of the groups have them.
+	if ofGroup.IntN(2) == 0 && !s.diskless.Load() || len(kinds) == 0 {
 		kinds = slices.Concat(kinds, s.ofDisks)
 	}
 	for range maxDraws {

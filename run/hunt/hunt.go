@@ -197,6 +197,11 @@ func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *r
 		return result, nil
 	case ctx.Err() != nil:
 		return nil, nil
+	case errors.Is(err, cluster.ErrNoVolume) && on != nil && len(h.kinds) > 0:
+		if !h.diskless.Swap(true) {
+			h.o.Say("the hunt goes on without faults of disks, because a node has no volume in the compose file")
+		}
+		return nil, nil
 	}
 	if h.failures++; h.failures == most {
 		return nil, fmt.Errorf("%d runs in a row had no verdict; the last one: %w", most, err)

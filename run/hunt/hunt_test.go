@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/cluster"
 	"schism/cluster/clustertest"
 	"schism/cluster/process"
 	"schism/history"
@@ -170,6 +171,31 @@ func TestHunt_Resumes(t *testing.T) {
 	}
 	if first.Failed != lastCheck || state.Runs != runs {
 		t.Errorf("after %d more runs the finding is %+v", state.Runs-runs, first)
+	}
+}
+
+// Only a start shows that an image has no volume. The hunt then goes on with the other faults.
+func TestHunt_NoVolume(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	refused, valid := 0, 0
+	play := func(_ context.Context, s *scenario.Scenario, _ string, _ *reuse) (*checker.Result, error) {
+		if s.Nemesis.OnDisk() {
+			refused++
+			return nil, cluster.ErrNoVolume
+		}
+		if valid++; valid == 40 {
+			stop()
+		}
+		return &checker.Result{Verdict: checker.Valid}, nil
+	}
+	o := Options{Dir: t.TempDir(), Jobs: 1, MaxDisk: 1 << 30, Say: t.Logf}
+	h := &hunt{space: surveyed(t, store), o: o, play: play}
+	if len(h.ofDisks) == 0 {
+		t.Skip("this machine has no disks that can fail")
+	}
+	if err := h.run(ctx, &State{For: time.Hour, Seed: 1}); err != nil || refused != 1 {
+		t.Errorf("%d runs were refused, want 1; error: %v", refused, err)
 	}
 }
 

@@ -44,6 +44,9 @@ func (r *reuse) start(ctx context.Context, on cluster.Runtime, spec cluster.Spec
 		if own.Dir, err = filepath.Abs(r.dir); err != nil {
 			return nil, err
 		}
+		if err := os.MkdirAll(own.Dir, 0o755); err != nil {
+			return nil, err
+		}
 		own.Report = func(i cluster.Incident) { r.current().Report(i) }
 		own.Log = func(format string, args ...any) { r.current().Log(format, args...) }
 		started, err := on.Start(ctx, own)

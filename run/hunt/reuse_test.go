@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,10 +10,25 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/cluster"
 	"schism/cluster/clustertest"
 	"schism/run"
 	"schism/scenario"
 )
+
+// logging is a runtime that writes into the directory of the run, as compose does.
+type logging struct{ cluster.Runtime }
+
+func (logging) Start(_ context.Context, spec cluster.Spec) (cluster.Cluster, error) {
+	return nil, os.WriteFile(filepath.Join(spec.Dir, "compose.log"), nil, 0o644)
+}
+
+func TestReuse_Directory(t *testing.T) {
+	on := &reuse{dir: filepath.Join(t.TempDir(), "cluster")}
+	if _, err := on.start(t.Context(), logging{}, cluster.Spec{}); err != nil {
+		t.Error(err)
+	}
+}
 
 // Runs that use a cluster in turn have keys and logs of their own. A run that needs disks that can
 // fail gets a new cluster if the old one has none.

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"schism/cluster"
@@ -36,6 +37,7 @@ type space struct {
 	open         []dimension
 	kinds        []nemesis.Kind     // what the system and the runtime support, without:
 	ofDisks      []nemesis.Kind     // those that need disks that can fail
+	diskless     atomic.Bool        // a start has shown that the nodes cannot have such disks
 	selectors    []nemesis.Selector // what the system supports
 	leads        bool               // it says who leads
 }
