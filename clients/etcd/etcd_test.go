@@ -254,7 +254,7 @@ func TestClient_Requests(t *testing.T) {
 			t.Errorf("%s: got %s, want %s (%v)", c.op.F, text, encoded(c.want), err)
 		}
 	}
-	if _, err := new(client).encode(workload.Op{F: history.Dequeue, Key: "x"}); err == nil {
+	if _, err := (&client{driver: New()}).encode(workload.Op{F: history.Dequeue, Key: "x"}); err == nil {
 		t.Error("a dequeue was encoded")
 	}
 }
