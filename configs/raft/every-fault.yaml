@@ -37,7 +37,7 @@ nemesis:
       - {until: leader, within: 20s}
       - {rate-limit: {to: 16KB/s, links: leader<->rest}, for: 300ms}
       - {until: leader, within: 20s}
-      - {delay: {by: 100ms, jitter: 20ms, links: leader<->rest}, for: 300ms}
+      - {delay: {by: 200ms, jitter: 20ms, links: leader<->rest}, for: 300ms}
       - {until: leader, within: 20s}
       - {corrupt: {of: 20%, links: leader<->rest}, for: 300ms}
       - {until: leader, within: 20s}

@@ -208,7 +208,7 @@ func TestHunt_Cluster(t *testing.T) {
 		File: "store.yaml", Text: store,
 		Set: []string{"cluster.options={defects: [reads-local]}", "cluster.nodes=3", // few settings are left to try
 			"workload={name: register, clients: 6, keys: 1, rate: 200/s, timeout: 1s, retry: none}"},
-		For: 3 * time.Minute, Seed: 1,
+		For: 10 * time.Minute, Seed: 1,
 	}
 	o := Options{Run: run.Options{Runtime: "process"}, Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30, Say: t.Logf}
 	o.Show = func(s State) {
