@@ -92,7 +92,9 @@ func (h *hunt) repeat(ctx context.Context, s *scenario.Scenario, f *Finding, eno
 			if r.Verdict == checker.Invalid && slices.ContainsFunc(names(r), same) {
 				t.found++
 				err = h.keep(h.trialDir(i), f)
-				f.Message = message(r)
+				if names(r)[0] == f.Anomalies[0] { // the finding has this name
+					f.Message = message(r)
+				}
 			} else if r.Verdict == checker.Valid {
 				t.valid++
 			}
