@@ -284,10 +284,10 @@ func put(doc *yaml.Node, section, name, value string) {
 	outer.Content = append(outer.Content, scalar(name), scalar(value))
 }
 
-// kept are fields that say what is tested, or how long a run is.
+// kept are fields that say what is tested, or how large a run is. Without a rate, it has no limit.
 func kept() []string {
 	return []string{"name", "nemesis", "cluster.nodes", "cluster.runtime", "workload.clients", "workload.keys",
-		"workload.duration", "workload.stop"}
+		"workload.duration", "workload.rate", "workload.stop"}
 }
 
 // dropFields returns settings to their usual values.
