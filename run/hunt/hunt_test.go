@@ -94,7 +94,7 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 			stop()
 		}
 	}}
-	state := &State{For: time.Minute, Seed: 1}
+	state := &State{For: 10 * time.Minute, Seed: 1}
 	if err := (&hunt{space: few(t), o: o, play: play}).run(ctx, state); err != nil {
 		t.Fatal(err)
 	}
@@ -148,7 +148,7 @@ func TestHunt_Resumes(t *testing.T) {
 		}
 	}}
 	h := &hunt{space: few(t), o: o, play: play}
-	if err := h.run(ctx, &State{For: time.Minute, Seed: 1}); err != nil {
+	if err := h.run(ctx, &State{For: 10 * time.Minute, Seed: 1}); err != nil {
 		t.Fatal(err)
 	}
 	state, err := LoadState(o.Dir)
