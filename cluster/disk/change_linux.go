@@ -23,7 +23,10 @@ func (d *Disk) Change(c cluster.DiskChange) (did string, err error) {
 	case cluster.RestoreCopy:
 		did, err = d.restore()
 	case cluster.FlipBits, cluster.Truncate:
-		did, err = d.damage(c)
+		err = apart(func() (err error) {
+			did, err = d.damage(c)
+			return err
+		})
 	default:
 		err = errors.New("unknown change")
 	}

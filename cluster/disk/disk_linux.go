@@ -97,7 +97,7 @@ func Mount(folder, point string) (*Disk, error) {
 		err = d.mount()
 	}
 	if err == nil {
-		if err = d.prepare(); err != nil {
+		if err = apart(d.prepare); err != nil {
 			err = errors.Join(err, d.Close())
 		}
 	}
@@ -239,7 +239,7 @@ func (d *Disk) losePower() (lost string, err error) {
 	}
 	loss, err := d.unsaved()
 	if err == nil {
-		err = os.WriteFile(filepath.Join(d.point, unsyncedFile), nil, 0o600)
+		err = apart(func() error { return os.WriteFile(filepath.Join(d.point, unsyncedFile), nil, 0o600) })
 	}
 	if err == nil {
 		err = d.broken
@@ -248,7 +248,7 @@ func (d *Disk) losePower() (lost string, err error) {
 		err = d.returnTo(d.saved)
 	}
 	if err == nil {
-		err = d.proveLoss()
+		err = apart(d.proveLoss)
 	}
 	if err != nil {
 		return "", err

@@ -47,14 +47,18 @@ func (d *Disk) sync(n *node, f fusefs.FileHandle) syscall.Errno {
 }
 
 // Test writes and fsyncs a file beside the data, and removes it.
-func (d *Disk) Test() (cluster.DiskTest, error) {
+func (d *Disk) Test() (seen cluster.DiskTest, err error) {
 	if !d.used.Load() {
-		return cluster.DiskTest{}, errUnused
+		return seen, errUnused
 	}
-	// A child that was forked now would have this file open, and wait for this process when it closes
-	// it. That can be for ever, because Go's garbage collector waits for the end of the fork.
-	syscall.ForkLock.RLock()
-	defer syscall.ForkLock.RUnlock()
+	err = apart(func() error {
+		seen = d.test()
+		return nil
+	})
+	return seen, err
+}
+
+func (d *Disk) test() cluster.DiskTest {
 	began := time.Now()
 	path := filepath.Join(d.point, "test")
 	f, err := os.Create(path)
@@ -72,5 +76,5 @@ func (d *Disk) Test() (cluster.DiskTest, error) {
 	} else if err != nil {
 		seen.Error = err.Error()
 	}
-	return seen, nil
+	return seen
 }
