@@ -56,6 +56,7 @@ type Env struct {
 	heldTimers ledger[string] // nodes whose election timers are stopped
 	badDisks   ledger[string] // nodes whose disks are full or broken
 	skewed     ledger[string] // nodes whose wall clocks are wrong
+	diskFaults ledger[failedDisk]
 	damaged    damages
 	operations namedOperations
 	chosen     chosenNodes // by named steps

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -110,7 +111,7 @@ func (f *failDisks) Describe() history.Fault {
 func (f *failDisks) Before(ctx context.Context, e *Env) error {
 	var seen string
 	for range beforeTries {
-		sound, what, err := f.Gone(ctx, e)
+		sound, what, err := testDisks(ctx, e, f.nodes, f.healthy)
 		if err != nil || sound {
 			return err
 		}
@@ -125,22 +126,46 @@ func (f *failDisks) Apply(ctx context.Context, e *Env) error {
 		_ = e.down.change(f.nodes, +1, func(_, _ []string) error { return nil })
 		_ = e.badDisks.change(f.nodes, +1, func(_, _ []string) error { return nil })
 	}
-	return f.set(ctx, e, f.fault)
+	return f.hold(ctx, e, +1)
 }
 
-func (f *failDisks) set(ctx context.Context, e *Env, fault cluster.DiskFault) error {
-	return together(f.nodes, func(node string) error { return e.Cluster.SetDiskFault(ctx, node, fault) })
+// failedDisk is one fault of one node's disk.
+type failedDisk struct {
+	node  string
+	fault cluster.DiskFault
+}
+
+// hold adds the fault to those of the disks (by is +1), or removes it (-1).
+func (f *failDisks) hold(ctx context.Context, e *Env, by int) error {
+	var own []failedDisk
+	for _, node := range f.nodes {
+		own = append(own, failedDisk{node, f.fault})
+	}
+	return e.diskFaults.change(own, by, func(held, _ []failedDisk) error {
+		return together(f.nodes, func(node string) error { return e.Cluster.SetDiskFault(ctx, node, worst(held, node)) })
+	})
+}
+
+// worst returns what all faults together do to the disk of a node.
+func worst(held []failedDisk, node string) (all cluster.DiskFault) {
+	for _, h := range held {
+		if h.node == node {
+			all.Full, all.Broken = all.Full || h.fault.Full, all.Broken || h.fault.Broken
+			all.Slow = max(all.Slow, h.fault.Slow)
+		}
+	}
+	return all
 }
 
 // Bites writes to each disk.
 func (f *failDisks) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	return f.test(ctx, e, func(t cluster.DiskTest) bool { return !f.healthy(t) })
+	return testDisks(ctx, e, f.nodes, func(t cluster.DiskTest) bool { return !f.healthy(t) })
 }
 
 // Undo restarts the nodes, unless their disks were only slow. A node may have exited because of an
 // error, or be about to.
 func (f *failDisks) Undo(ctx context.Context, e *Env) error {
-	err := f.set(ctx, e, cluster.DiskFault{})
+	err := f.hold(ctx, e, -1)
 	if err != nil || f.fault.Slow > 0 {
 		return err
 	}
@@ -155,20 +180,32 @@ func (f *failDisks) Undo(ctx context.Context, e *Env) error {
 	return errors.Join(err, e.badDisks.change(f.nodes, -1, func(_, _ []string) error { return nil }))
 }
 
-// Gone writes to each disk.
+// Gone writes to each disk at which no other fault has the same effect. That one proves its
+// own end.
 func (f *failDisks) Gone(ctx context.Context, e *Env) (bool, string, error) {
-	return f.test(ctx, e, f.healthy)
+	free := slices.Clone(f.nodes)
+	_ = e.diskFaults.change(nil, 0, func(held, _ []failedDisk) error {
+		free = slices.DeleteFunc(free, func(node string) bool {
+			left := worst(held, node)
+			return left.Full || left.Broken || !f.healthy(cluster.DiskTest{Took: left.Slow})
+		})
+		return nil
+	})
+	if len(free) == 0 {
+		return true, "other faults hold the disks", nil
+	}
+	return testDisks(ctx, e, free, f.healthy)
 }
 
 func (f *failDisks) healthy(t cluster.DiskTest) bool {
 	return t.Error == "" && (f.fault.Slow == 0 || t.Took < f.fault.Slow)
 }
 
-// test reports whether a small write to each disk ended as wanted.
-func (f *failDisks) test(ctx context.Context, e *Env, wanted func(cluster.DiskTest) bool) (bool, string, error) {
+// testDisks reports whether a small write to each disk ended as wanted.
+func testDisks(ctx context.Context, e *Env, nodes []string, wanted func(cluster.DiskTest) bool) (bool, string, error) {
 	all := true
 	var words []string
-	for _, node := range f.nodes {
+	for _, node := range nodes {
 		seen, err := e.Cluster.TestDisk(ctx, node)
 		if err != nil {
 			return false, "", err

@@ -102,6 +102,23 @@ func TestFaultyDisks_Life(t *testing.T) {
 	}
 }
 
+// A disk stays slow when a fault inside the slowness ends, and stays full if that one lasts longer.
+func TestFaultyDisks_Overlap(t *testing.T) {
+	whole := []string{"start", "active", "proof=true", "proof=true", "end", "healed=true"}
+	for _, second := range []string{
+		"for: 1s, full-disk: [n1, n2]", "for: 6s, full-disk: n1", "for: 1s, slow-disk: {at: n1, by: 1s}",
+		"for: 6s, slow-disk: {at: n1, by: 1s}",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := &faultyWorld{}
+			lives := playFaulty(t, w, "{at: 1s, for: 4s, slow-disk: {at: n1, by: 200ms}}\n  - {at: 2s, "+second+"}").lives()
+			if !slices.Equal(lives[1], whole) || !slices.Equal(lives[2], whole) || w.faults["n1"] != (cluster.DiskFault{}) {
+				t.Errorf("%s: %v, and in the end %+v", second, lives, w.faults)
+			}
+		})
+	}
+}
+
 // A node that still runs while another one loses its power could have heard of a write that the
 // other one loses.
 func TestPowerLoss_AllNodesAtOnce(t *testing.T) {
