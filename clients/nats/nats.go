@@ -60,8 +60,8 @@ const streamName = "schism"
 // no server answers it, not even later.
 const attemptTime = 5 * time.Second
 
-// Setup creates the stream.
-func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
+// atAny calls do with a connection to one node after the other, as clients.SetUp does.
+func atAny(ctx context.Context, nodes []cluster.Node, do func(context.Context, *client) (bool, error)) error {
 	return clients.SetUp(ctx, nodes, func(ctx context.Context, n cluster.Node) (again bool, err error) {
 		ctx, cancel := context.WithTimeout(ctx, attemptTime)
 		defer cancel()
@@ -70,6 +70,13 @@ func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
 		if err := c.connect(ctx); err != nil {
 			return true, err
 		}
+		return do(ctx, c)
+	})
+}
+
+// Setup creates the stream.
+func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
+	return atAny(ctx, nodes, func(ctx context.Context, c *client) (again bool, err error) {
 		_, err = c.stream.CreateStream(ctx, jetstream.StreamConfig{
 			Name: streamName, Description: mark, Subjects: []string{subject(">")}, Replicas: s.Replicas,
 		})

@@ -20,14 +20,7 @@ func (*Driver) Writes() string {
 
 // Remove implements clients.Remover.
 func (*Driver) Remove(ctx context.Context, nodes []cluster.Node) error {
-	return clients.SetUp(ctx, nodes, func(ctx context.Context, n cluster.Node) (again bool, err error) {
-		ctx, cancel := context.WithTimeout(ctx, attemptTime)
-		defer cancel()
-		c := &client{address: n.Address(cluster.ClientPort)}
-		defer c.Close()
-		if err := c.connect(ctx); err != nil {
-			return true, err
-		}
+	return atAny(ctx, nodes, func(ctx context.Context, c *client) (again bool, err error) {
 		var own []string
 		streams := c.stream.ListStreams(ctx)
 		for s := range streams.Info() {
