@@ -15,6 +15,7 @@ import (
 // The length of a sequence. Nearly every known bug shows within ten seconds, if it shows at all.
 const (
 	mostEpisodes = 6
+	crashRounds  = 8
 	enoughTime   = 7 * time.Second // no episode begins later
 )
 
@@ -41,6 +42,9 @@ func (s *space) schedule(random *rand.Rand, of *scenario.Scenario, kinds []nemes
 		w.beat = min(max(system.LeastElectionTimeout(), 150*time.Millisecond), 5*time.Second)
 		w.elects = len(of.Nodes()) > 2
 	}
+	if slices.ContainsFunc(kinds, func(k nemesis.Kind) bool { return k.Name == "kill" }) && w.chance(w.crashShare()) {
+		return "[" + w.crashes() + "]"
+	}
 	// Each run leaves some kinds out, because faults hide the effects of others: swarm testing.
 	w.kinds = slices.DeleteFunc(slices.Clone(kinds), func(nemesis.Kind) bool { return w.chance(30) })
 	if len(w.kinds) == 0 {
@@ -62,12 +66,40 @@ func (w *writer) sequence() string {
 		if again {
 			w.random = rand.New(rand.NewPCG(seed, 0))
 		}
-		steps = append(steps, w.episode())
-		if w.leads {
-			steps = append(steps, "{until: leader, within: 30s}")
-		}
-		steps = append(steps, w.wait(1))
+		steps = append(steps, w.episode(), w.recovery(1))
 	}
+	return w.inOrder(steps)
+}
+
+// crashShare is the percentage of runs that have only crashes. A slow system has few runs with few
+// episodes in a hunt, so it needs a larger share for the same number of crashes.
+func (w *writer) crashShare() int {
+	if w.beat < time.Second {
+		return 5
+	}
+	return 25
+}
+
+// crashes writes kills after which the nodes start again at once. They look for bugs of the
+// recovery from disk, which depend on the moment of the kill, and on no time-out.
+func (w *writer) crashes() string {
+	var steps []string
+	for range crashRounds {
+		nodes := pick(w.random, []nemesis.Selector{nemesis.One, nemesis.One, nemesis.All})
+		steps = append(steps, "{kill: "+string(nodes)+", for: 100ms}", w.recovery(min(3, 3/w.beat.Seconds())))
+	}
+	return w.inOrder(steps)
+}
+
+// recovery writes the steps that wait for a leader, and then let the clients work.
+func (w *writer) recovery(beats float64) string {
+	if w.leads {
+		return "{until: leader, within: 30s}, " + w.wait(beats)
+	}
+	return w.wait(beats)
+}
+
+func (w *writer) inOrder(steps []string) string {
 	return fmt.Sprintf("{at: %v, sequence: [%s]}", w.beat, strings.Join(steps, ", "))
 }
 

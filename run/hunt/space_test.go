@@ -101,3 +101,31 @@ nemesis: [{at: 1s, sequence: [{clock: {at: leader, rate: 0.5}, for: 1s}]}]
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// A slow system has time for one episode in a run, but some of its runs must have many crashes.
+func TestDraw_Crashes(t *testing.T) {
+	for _, without := range [][]string{nil, {"kill"}} {
+		s, err := survey(Base{Path: "store.yaml", Runtime: process.Runtime{}, Without: without,
+			Text: []byte("name: store\ncluster: {options: {election-timeout: 4s}}")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		most := 0
+		for n := range 20 {
+			one, err := s.draw(1, n)
+			if err != nil {
+				t.Fatal(err)
+			}
+			kills := 0
+			one.Nemesis.Each(func(step *nemesis.Step) {
+				if _, ok := step.Fault.(*nemesis.Kill); ok {
+					kills++
+				}
+			})
+			most = max(most, kills)
+		}
+		if without == nil && most < crashRounds || without != nil && most > 0 {
+			t.Errorf("without %v, a run has up to %d kills", without, most)
+		}
+	}
+}
