@@ -53,11 +53,23 @@ func (m Module) Compiled(architecture string) (binary string, ok bool) {
 	return binary, err == nil
 }
 
+// compiling has room for one compilation: runs side by side mostly need the same program.
+var compiling = make(chan struct{}, 1)
+
 // Compile returns a static binary for Linux. It makes one unless an earlier run has.
 func (m Module) Compile(
 	ctx context.Context, architecture string, log func(string, ...any),
 ) (binary string, err error) {
 	if binary, ok := m.Compiled(architecture); ok {
+		return binary, nil
+	}
+	select {
+	case compiling <- struct{}{}:
+		defer func() { <-compiling }()
+	case <-ctx.Done():
+		return "", ctx.Err()
+	}
+	if binary, ok := m.Compiled(architecture); ok { // meanwhile
 		return binary, nil
 	}
 	binary, err = m.path(architecture)
@@ -94,7 +106,7 @@ func (m Module) Compile(
 				m.Command, m.Version, CommandError(append([]string{"go"}, args...), err.Error(), "", string(output)))
 		}
 	}
-	// Another run may do the same at this time. Both binaries are good.
+	// Another process may do the same at this time. Both binaries are good.
 	if err := os.Rename(filepath.Join(dir, m.Command), binary); err != nil {
 		return "", err
 	}
