@@ -124,31 +124,3 @@ func (c *Cluster) ChangeDisk(ctx context.Context, name string, change cluster.Di
 	})
 	return did, err
 }
-
-// CopyDisk implements cluster.Cluster.
-func (c *Cluster) CopyDisk(ctx context.Context, name string) error {
-	return c.at(name, func(n *node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.CopyDisk})
-		return err
-	})
-}
-
-// SetDiskFault implements cluster.Cluster.
-func (c *Cluster) SetDiskFault(ctx context.Context, name string, f cluster.DiskFault) error {
-	return c.at(name, func(n *node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.FailDisk, DiskFault: f})
-		return err
-	})
-}
-
-// TestDisk implements cluster.Cluster.
-func (c *Cluster) TestDisk(ctx context.Context, name string) (seen cluster.DiskTest, err error) {
-	err = c.at(name, func(n *node) error {
-		answer, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.TestDisk})
-		if err == nil {
-			seen = *answer.DiskTest
-		}
-		return err
-	})
-	return seen, err
-}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"schism/cluster"
+	"schism/docker/netagent"
 )
 
 // Exec implements cluster.Cluster.
@@ -35,31 +36,38 @@ func (c *Cluster) Exec(ctx context.Context, name string, command []string) (outp
 // data is the data folder of each node.
 func (c *Cluster) data() string { return cmp.Or(c.spec.Program.Data, dataFolder) }
 
-// whileStopped runs a script with a file of the data folder of a stopped node, which cannot start
-// meanwhile.
-func (c *Cluster) whileStopped(
-	ctx context.Context, name string, in io.Reader, script, file string,
-) (output string, err error) {
-	err = c.at(name, func(n *node) error {
+// ErrForeignDisk is why pods that already run, and those of manifests, have no faults of disks.
+var ErrForeignDisk = errors.New("schism does not touch the disks of pods that it did not start; " +
+	"let it start the nodes from cluster.image")
+
+// whileStopped calls do for a stopped node, which cannot start meanwhile.
+func (c *Cluster) whileStopped(name string, do func(*node) error) error {
+	return c.at(name, func(n *node) error {
 		p, own := n.program.(*ownProgram)
 		if !own {
-			return errors.New("schism does not touch the files of pods that it did not start")
+			return ErrForeignDisk
 		}
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		if !p.current.over() {
 			return errors.New("cannot access its disk while it runs")
 		}
-		output, err = c.run(ctx, c.namespace, n.pod, "", in,
-			[]string{"sh", "-c", script, path.Join(c.data(), path.Base(file))})
+		return do(n)
+	})
+}
+
+// onFile runs a script with a file of the data folder of a stopped node.
+func (c *Cluster) onFile(ctx context.Context, name string, in io.Reader, script, file string) (out string, err error) {
+	err = c.whileStopped(name, func(n *node) error {
+		out, err = c.run(ctx, c.namespace, n.pod, "", in, []string{"sh", "-c", script, path.Join(c.data(), path.Base(file))})
 		return err
 	})
-	return output, err
+	return out, err
 }
 
 // ListFiles implements cluster.Cluster.
 func (c *Cluster) ListFiles(ctx context.Context, name string) ([]string, error) {
-	list, err := c.whileStopped(ctx, name, nil, `cd "${0%/*}" && for f in *; do [ ! -f "$f" ] || echo "$f"; done`, "any")
+	list, err := c.onFile(ctx, name, nil, `cd "${0%/*}" && for f in *; do [ ! -f "$f" ] || echo "$f"; done`, "any")
 	names := strings.Fields(list)
 	slices.Sort(names)
 	return names, err
@@ -67,35 +75,22 @@ func (c *Cluster) ListFiles(ctx context.Context, name string) ([]string, error) 
 
 // ReadFile implements cluster.Cluster.
 func (c *Cluster) ReadFile(ctx context.Context, name, file string) ([]byte, error) {
-	text, err := c.whileStopped(ctx, name, nil, `cat "$0"`, file)
+	text, err := c.onFile(ctx, name, nil, `cat "$0"`, file)
 	return []byte(text), err
 }
 
 // WriteFile implements cluster.Cluster.
 func (c *Cluster) WriteFile(ctx context.Context, name, file string, content []byte) error {
-	_, err := c.whileStopped(ctx, name, strings.NewReader(string(content)), `[ -f "$0" ] && cat >"$0"`, file)
+	_, err := c.onFile(ctx, name, strings.NewReader(string(content)), `[ -f "$0" ] && cat >"$0"`, file)
 	return err
 }
 
-var errDisk = errors.New("kubernetes: the disks of pods cannot fail")
-
 // ChangeDisk implements cluster.Cluster.
-func (*Cluster) ChangeDisk(context.Context, string, cluster.DiskChange) (string, error) {
-	return "", errDisk
-}
-
-// CopyDisk implements cluster.Cluster.
-func (*Cluster) CopyDisk(context.Context, string) error { return errDisk }
-
-// SetDiskFault implements cluster.Cluster. It can always end a fault.
-func (*Cluster) SetDiskFault(_ context.Context, _ string, f cluster.DiskFault) error {
-	if f == (cluster.DiskFault{}) {
-		return nil
-	}
-	return errDisk
-}
-
-// TestDisk implements cluster.Cluster.
-func (*Cluster) TestDisk(context.Context, string) (cluster.DiskTest, error) {
-	return cluster.DiskTest{}, errDisk
+func (c *Cluster) ChangeDisk(ctx context.Context, name string, change cluster.DiskChange) (did string, err error) {
+	err = c.whileStopped(name, func(n *node) error {
+		answer, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.ChangeDisk, DiskChange: change})
+		did = answer.Did
+		return err
+	})
+	return did, err
 }

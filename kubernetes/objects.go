@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"schism/docker/netagent"
 )
 
 // object is a thing of the API server that schism creates.
@@ -155,6 +157,7 @@ func agentPod(name, run, image, machine string) object {
 	return newPod(name, run, "agent", image, object{
 		"command":         []string{"sh", "-c", waitFor, folder + "/schism", "pod", "guard", recordsFolder},
 		"securityContext": object{"privileged": true},
+		"volumeMounts":    mounts(netagent.DiskFolder),
 	}, object{
 		"hostPID": true, "nodeName": machine, "tolerations": []object{{"operator": "Exists"}},
 	})

@@ -19,6 +19,7 @@ import (
 // of the pod, so the kubelet has no part in a kill or a start.
 type ownProgram struct {
 	*node
+	id      string // of its container
 	setup   cluster.Setup
 	current *life // the last start; nil before the first
 }
@@ -47,10 +48,28 @@ func (p *ownProgram) ended() <-chan struct{} { return p.current.done }
 
 // begin puts the program into the pod, and starts it.
 func (p *ownProgram) begin(ctx context.Context) error {
-	if err := p.prepare(ctx); err != nil {
+	prepare := p.prepare
+	if p.cluster.spec.FaultyDisks {
+		prepare = p.prepareOnDisk
+	}
+	if err := prepare(ctx); err != nil {
 		return err
 	}
 	return p.node.start(ctx)
+}
+
+// prepareOnDisk first puts a disk that can fail at the data folder. The files of the program
+// survive a power loss.
+func (p *ownProgram) prepareOnDisk(ctx context.Context) error {
+	into := netagent.Place{Container: p.id, Folder: p.cluster.data()}
+	if _, err := p.Agent.Ask(ctx, netagent.Request{Do: netagent.MountDisk, Into: into}); err != nil {
+		return err
+	}
+	if err := p.prepare(ctx); err != nil {
+		return err
+	}
+	_, err := p.Agent.Ask(ctx, netagent.Request{Do: netagent.SaveDisk})
+	return err
 }
 
 // prepare puts the program and its files into the pod.
@@ -158,7 +177,8 @@ func (p *ownProgram) kill(ctx context.Context) error {
 // create makes the pod of the node.
 func (n *node) create(ctx context.Context) error {
 	c := n.cluster
-	n.pod, n.program = c.spec.Run+"-"+n.Name, &ownProgram{node: n}
+	program := &ownProgram{node: n}
+	n.pod, n.program = c.spec.Run+"-"+n.Name, program
 	image := cmp.Or(c.spec.Program.Image, c.runtime.Image)
 	if err := c.create(ctx, nodePod(n.pod, c.spec.Run, n.Name, image, c.data())); err != nil {
 		return err
@@ -166,6 +186,11 @@ func (n *node) create(ctx context.Context) error {
 	seen, err := c.awaitPod(ctx, c.namespace, n.pod)
 	if err != nil {
 		return err
+	}
+	for _, status := range seen.Status.ContainerStatuses { // the cluster may have added side-cars
+		if status.Name == "node" {
+			_, program.id, _ = strings.Cut(status.ContainerID, "://")
+		}
 	}
 	return n.learn(seen)
 }

@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"slices"
 
 	"schism/cluster"
 )
@@ -52,17 +51,8 @@ func New(binary string) (*Runtime, error) {
 // Name implements cluster.Runtime.
 func (*Runtime) Name() string { return "kubernetes" }
 
-// diskFaults need a file system of schism under the data of a node.
-var diskFaults = []string{"broken-disk", "copy-disk", "damage-files", "full-disk", "power-loss", "restore-disk",
-	"slow-disk"}
-
 // Lacks implements cluster.Runtime.
-func (*Runtime) Lacks(fault string) error {
-	if slices.Contains(diskFaults, fault) {
-		return errors.New("the disks of pods cannot fail; use the docker runtime")
-	}
-	return nil
-}
+func (*Runtime) Lacks(string) error { return nil }
 
 // Available implements an interface of package run.
 func (r *Runtime) Available(ctx context.Context) (string, error) {
@@ -80,6 +70,9 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 	if !validRun.MatchString(spec.Run) {
 		return nil, fmt.Errorf("kubernetes: invalid run name %q: want 1 to 40 characters of a-z, 0-9 and -", spec.Run)
 	}
+	if spec.FaultyDisks && spec.Program.Running {
+		return nil, fmt.Errorf("kubernetes: %w", ErrForeignDisk)
+	}
 	spec.Program = compiled(spec.Program)
 	if err := CheckProgram(spec.Program, spec.Nodes); err != nil {
 		return nil, fmt.Errorf("kubernetes: %w", err)
@@ -92,4 +85,18 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 		return nil, errors.Join(fmt.Errorf("kubernetes: start of run %s: %w", spec.Run, err), c.Close(undo))
 	}
 	return c, nil
+}
+
+// Locate finds pods that already run, for clients alone: the cluster knows their addresses, but it
+// has no agents, and needs no Close.
+func (r *Runtime) Locate(ctx context.Context, spec cluster.Spec) (cluster.Cluster, error) {
+	c := newCluster(r, spec)
+	defer c.end()
+	return c, c.each(func(n *node) error {
+		seen, err := c.awaitPod(ctx, c.namespace, n.Name)
+		if err != nil {
+			return err
+		}
+		return n.learn(seen)
+	})
 }

@@ -1,9 +1,12 @@
 package scenario
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
+
+	"schism/kubernetes"
 )
 
 const shop = `name: shop
@@ -57,6 +60,21 @@ func TestPods_Mistakes(t *testing.T) {
 		_, err := Parse("shop.yaml", []byte(strings.Replace(shop, from, to, 1)))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q in it", change, err, want)
+		}
+	}
+}
+
+func TestPods_Disks(t *testing.T) {
+	const fault = "nemesis=[{at: 1s, for: 1s, power-loss: all}]"
+	for text, want := range map[string]error{
+		shop: kubernetes.ErrForeignDisk, "name: own\ncluster: {runtime: kubernetes}": nil,
+	} {
+		s, err := Parse("pods.yaml", []byte(text), fault)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := s.Lacking(); !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", s.Name, err, want)
 		}
 	}
 }

@@ -84,7 +84,7 @@ type agent struct {
 	prober    prober
 	clocks    wallClocks
 	pod       podFaults // nil: a container engine kills the node, and the agent is in its namespaces
-	mountDisk func(folders []string) (faultyDisk, error)
+	mountDisk func(Request) (faultyDisk, error)
 	disk      faultyDisk // nil: it was not mounted
 	out       *json.Encoder
 	stderr    io.Writer
@@ -215,7 +215,7 @@ func (a *agent) do(req Request) (answer Message, err error) {
 		seen.Held = a.holdPoll != nil
 		answer.Processes = &seen
 	case MountDisk:
-		a.disk, err = a.mountDisk(req.Folders)
+		a.disk, err = a.mountDisk(req)
 	case SetClock:
 		err = a.setClocks(req.Clock)
 	case ReadClock:

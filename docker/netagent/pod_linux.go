@@ -104,6 +104,7 @@ func (p Pod) open() (*agent, error) {
 	members := &podMembers{uid: p.UID, others: others, foreign: make(map[int]*sightings)}
 	processes := &cgroupProcesses{proc: "/proc", belongs: members.belongs}
 	a := &agent{firewall: firewall, processes: processes, clocks: &wallclock.Clocks{List: processes.started}}
+	a.mountDisk = p.mountDisk
 	a.pod = &podNode{cgroupProcesses: processes, firewall: firewall, record: filepath.Join(p.Records, p.UID)}
 	return a, nil
 }

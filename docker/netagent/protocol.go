@@ -51,7 +51,7 @@ const (
 	// Look counts the node's processes: Message.Processes.
 	Look Action = "look"
 	// MountDisk mounts a disk that can fail at DiskPoint, with the directories in Request.Folders. Its
-	// data are in DiskFolder.
+	// data are in DiskFolder. The agent of a pod mounts it at Request.Into instead.
 	MountDisk Action = "mount-disk"
 	// SaveDisk makes everything that is on the disk survive a power loss.
 	SaveDisk Action = "save-disk"
@@ -86,9 +86,16 @@ type Request struct {
 	Hold   bool                      `json:"hold,omitempty"`
 
 	Folders    []string           `json:"folders,omitempty"`
+	Into       Place              `json:"into,omitzero"`
 	DiskFault  cluster.DiskFault  `json:"disk_fault,omitzero"`
 	DiskChange cluster.DiskChange `json:"disk_change,omitzero"`
 	Clock      cluster.ClockShift `json:"clock,omitzero"`
+}
+
+// Place is a folder of a container.
+type Place struct {
+	Container string `json:"container"` // its id
+	Folder    string `json:"folder"`
 }
 
 // Impairment describes what happens to packets from one address.

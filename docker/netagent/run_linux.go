@@ -71,7 +71,7 @@ func open() (*agent, error) {
 		clocks: &wallclock.Clocks{List: processes.started}}, nil
 }
 
-func mountDisk(folders []string) (faultyDisk, error) {
+func mountDisk(req Request) (faultyDisk, error) {
 	if err := os.Mkdir(DiskPoint, 0o755); err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func mountDisk(folders []string) (faultyDisk, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, folder := range folders {
+	for _, folder := range req.Folders {
 		err = errors.Join(err, os.MkdirAll(filepath.Join(d.Data(), folder), 0o755))
 	}
 	return d, err

@@ -1,0 +1,36 @@
+package mesh
+
+import (
+	"context"
+
+	"schism/cluster"
+	"schism/docker/netagent"
+)
+
+// CopyDisk implements cluster.FaultyDisks.
+func (m *Mesh) CopyDisk(ctx context.Context, name string) error {
+	return m.at(name, func(n *Node) error {
+		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.CopyDisk})
+		return err
+	})
+}
+
+// SetDiskFault implements cluster.FaultyDisks.
+func (m *Mesh) SetDiskFault(ctx context.Context, name string, f cluster.DiskFault) error {
+	return m.at(name, func(n *Node) error {
+		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.FailDisk, DiskFault: f})
+		return err
+	})
+}
+
+// TestDisk implements cluster.FaultyDisks.
+func (m *Mesh) TestDisk(ctx context.Context, name string) (seen cluster.DiskTest, err error) {
+	err = m.at(name, func(n *Node) error {
+		answer, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.TestDisk})
+		if err == nil {
+			seen = *answer.DiskTest
+		}
+		return err
+	})
+	return seen, err
+}
