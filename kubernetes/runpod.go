@@ -33,12 +33,13 @@ const usualImage = "debian:bookworm-slim"
 
 // What is in the pod of a run.
 const (
-	RunPod    = "run"
-	Program   = folder + "/schism"
-	OrderFile = folder + "/order"
-	runFolder = folder + "/run"
-	PidFile   = folder + "/pid"
-	OverFile  = folder + "/over" // is there when the run is over
+	RunPod       = "run"
+	Program      = folder + "/schism"
+	OrderFile    = folder + "/order"
+	scenarioFile = folder + "/scenario.yaml"
+	runFolder    = folder + "/run"
+	PidFile      = folder + "/pid"
+	OverFile     = folder + "/over" // is there when the run is over
 
 	// Receive is a script that writes its input to the program $0. The name appears when the whole
 	// program is there and can be executed.
@@ -91,7 +92,8 @@ func RunObjects(namespace, run, uid string, place Place) any {
 	pod := newPod(RunPod, run, "run", image, object{
 		"command": []string{"sh", "-c", waitFor, Program, "pod", "run"},
 		"env":     []object{{"name": envImage, "value": image}, {"name": envPods, "value": place.Namespace}},
-	}, object{"serviceAccountName": RunPod, "automountServiceAccountToken": true})
+	}, object{"serviceAccountName": RunPod, "automountServiceAccountToken": true,
+		"terminationGracePeriodSeconds": int(tidyTime.Seconds())})
 	pod["metadata"].(object)["namespace"] = namespace
 	reading := []object{rule("", "pods", "", "get", "list", "watch"), rule("", "pods/log", "", "get"),
 		rule("", "pods/exec", "", "get", "create")}
@@ -126,6 +128,9 @@ func RunInPod(ctx context.Context, stderr io.Writer) error {
 	if err := carryOut(ctx, stderr); err != nil {
 		fmt.Fprintln(stderr, "schism:", err)
 	}
+	if ctx.Err() != nil { // the pod is being deleted, so there is nothing to fetch
+		return nil
+	}
 	fmt.Fprintln(stderr, Over)
 	if err := os.WriteFile(OverFile, nil, 0o644); err != nil {
 		return err
@@ -151,22 +156,36 @@ func carryOut(ctx context.Context, stderr io.Writer) error {
 	if err := json.Unmarshal(text, &order); err != nil {
 		return err
 	}
-	err = os.Mkdir(runFolder, 0o755)
+	err = order.run(ctx, stderr)
+	// After the end of this run, the data may be those of the next one.
+	if _, missing := os.Stat(OverFile); errors.Is(err, errKilled) && missing != nil {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tidyTime)
+		defer cancel()
+		if failed := order.command(ctx, stderr, "pod", "tidy", scenarioFile).Run(); failed != nil {
+			return fmt.Errorf("%w; the next run removes what its clients wrote: %w", err, failed)
+		}
+	}
+	return err
+}
+
+// tidyTime is how long the pod of a killed run may take to remove what its clients wrote.
+const tidyTime = 45 * time.Second
+
+var errKilled = errors.New("the run in the pod was killed, and does not begin again")
+
+func (o Order) run(ctx context.Context, stderr io.Writer) error {
+	err := os.Mkdir(runFolder, 0o755)
 	if errors.Is(err, fs.ErrExist) {
-		return errors.New("the pod was killed during the run, which does not begin again")
+		return errKilled
 	}
 	if err != nil {
 		return err
 	}
-	scenario := folder + "/scenario.yaml"
-	if err := os.WriteFile(scenario, []byte(order.Scenario), 0o600); err != nil {
+	if err := os.WriteFile(scenarioFile, []byte(o.Scenario), 0o600); err != nil {
 		return err
 	}
-	args := []string{"run", scenario, "--runtime", "kubernetes", "--out", runFolder}
-	cmd := exec.CommandContext(ctx, Program, append(args, order.Args...)...)
-	cmd.Env = append(os.Environ(), order.Env...)
-	cmd.Env = append(cmd.Env, "PATH="+strings.Join(append(order.Path, os.Getenv("PATH")), ":"))
-	cmd.Stderr = stderr
+	args := []string{"run", scenarioFile, "--runtime", "kubernetes", "--out", runFolder}
+	cmd := o.command(ctx, stderr, append(args, o.Args...)...)
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -177,7 +196,19 @@ func carryOut(ctx context.Context, stderr io.Writer) error {
 	if err := cmd.Wait(); !errors.As(err, &exit) {
 		return err
 	}
+	if !exit.Exited() {
+		return errKilled
+	}
 	return nil // the directory of the run, or the last line, says why
+}
+
+// command is schism with the environment of the user.
+func (o Order) command(ctx context.Context, stderr io.Writer, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, Program, args...)
+	cmd.Env = append(os.Environ(), o.Env...)
+	cmd.Env = append(cmd.Env, "PATH="+strings.Join(append(o.Path, os.Getenv("PATH")), ":"))
+	cmd.Stderr = stderr
+	return cmd
 }
 
 // Interrupt asks the run in this pod to end early.

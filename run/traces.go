@@ -6,6 +6,9 @@ import (
 	"slices"
 
 	"schism/clients"
+	"schism/cluster"
+	"schism/kubernetes"
+	"schism/scenario"
 )
 
 // removeTraces removes what clients wrote, if the database existed before the run and stays after
@@ -37,4 +40,21 @@ func (r *run) leave(ctx context.Context) {
 	if err := r.removeTraces(ctx); err != nil {
 		r.log.Printf("! %v; the next run tries again", err)
 	}
+}
+
+// Tidy removes what the clients of a killed run wrote to a database that stays. The pod of that run
+// calls it.
+func Tidy(ctx context.Context, s *scenario.Scenario) error {
+	if s.Cluster.Kubernetes.Namespace == "" {
+		return nil
+	}
+	runtime, err := kubernetes.New("")
+	if err != nil {
+		return err
+	}
+	pods, err := runtime.Locate(ctx, cluster.Spec{Nodes: s.Nodes(), Program: s.Cluster.Options.Program("")})
+	if err != nil {
+		return err
+	}
+	return (&run{s: s, cluster: pods}).removeTraces(ctx)
 }

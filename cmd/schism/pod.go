@@ -7,6 +7,8 @@ import (
 
 	"schism/docker/netagent"
 	"schism/kubernetes"
+	"schism/run"
+	"schism/scenario"
 )
 
 // podCommand has what schism runs in its pods on Kubernetes.
@@ -33,6 +35,16 @@ func podCommand() *cobra.Command {
 		Use:  "run",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return kubernetes.RunInPod(cmd.Context(), os.Stderr) },
+	}, &cobra.Command{
+		Use:  "tidy SCENARIO",
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s, err := scenario.Load(args[0])
+			if err != nil {
+				return err
+			}
+			return run.Tidy(cmd.Context(), s)
+		},
 	}, &cobra.Command{
 		Use:  "interrupt",
 		Args: cobra.NoArgs,
