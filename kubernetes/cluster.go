@@ -110,6 +110,9 @@ func (c *Cluster) startAgents(ctx context.Context) error {
 			if err == nil {
 				err = c.send(ctx, name, c.runtime.Binary, Program)
 			}
+			if binary := c.spec.Program.Binary; err == nil && binary != "" && binary != c.runtime.Binary {
+				err = c.send(ctx, name, binary, c.atAgents())
+			}
 			if err != nil {
 				return fmt.Errorf("agent on machine %s: %w", machine, err)
 			}

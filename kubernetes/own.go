@@ -77,8 +77,9 @@ func (p *ownProgram) prepare(ctx context.Context) error {
 	c := p.cluster
 	p.setup = c.spec.Program.Setup(p.view())
 	if binary := c.spec.Program.Binary; binary != "" {
-		if err := c.send(ctx, p.pod, binary, p.binary()); err != nil {
-			return err
+		into := netagent.Place{Container: p.id, Folder: folder}
+		if _, err := p.Agent.Ask(ctx, netagent.Request{Do: netagent.Install, From: c.atAgents(), Into: into}); err != nil {
+			return fmt.Errorf("cannot copy %s into its pod: %w", binary, err)
 		}
 		p.setup.Args = append([]string{binary}, p.setup.Args...)
 	}
@@ -96,7 +97,16 @@ func (p *ownProgram) prepare(ctx context.Context) error {
 }
 
 func (p *ownProgram) binary() string {
-	return path.Join(folder, filepath.Base(p.cluster.spec.Program.Binary))
+	return path.Join(folder, path.Base(p.cluster.atAgents()))
+}
+
+// atAgents is where the agent pods have the binary of the nodes. It goes to each machine only once,
+// because the way through the API server is slow.
+func (c *Cluster) atAgents() string {
+	if c.spec.Program.Binary == c.runtime.Binary {
+		return Program
+	}
+	return path.Join(folder, "nodes", filepath.Base(c.spec.Program.Binary))
 }
 
 // command gives a command the environment and the folder of the program.

@@ -209,6 +209,8 @@ func (a *agent) do(req Request) (answer Message, err error) {
 		err = a.resume()
 	case Kill:
 		err = a.kill(req.Hold)
+	case Install:
+		err = a.install(req.From, req.Into)
 	case Look:
 		var seen Processes
 		seen, err = a.processes.look()

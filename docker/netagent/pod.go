@@ -10,6 +10,8 @@ import (
 type podFaults interface {
 	// kill returns when all processes of the node are gone.
 	kill() error
+	// install copies a program into a container of the pod.
+	install(from string, into Place) error
 	// stopNew stops what has started in the node.
 	stopNew() error
 	// renew keeps the faults from ending by themselves. lapsed means that they had ended, because the
@@ -32,6 +34,13 @@ func (a *agent) kill(hold bool) error {
 		a.holdPoll = time.NewTicker(holdEvery)
 	}
 	return a.pod.kill()
+}
+
+func (a *agent) install(from string, into Place) error {
+	if a.pod == nil {
+		return errors.New("only the agent of a pod installs programs")
+	}
+	return a.pod.install(from, into)
 }
 
 func (a *agent) holdDue() <-chan time.Time {

@@ -105,7 +105,7 @@ func (p Pod) open() (*agent, error) {
 	processes := &cgroupProcesses{proc: "/proc", belongs: members.belongs}
 	a := &agent{firewall: firewall, processes: processes, clocks: &wallclock.Clocks{List: processes.started}}
 	a.mountDisk = p.mountDisk
-	a.pod = &podNode{cgroupProcesses: processes, firewall: firewall, record: filepath.Join(p.Records, p.UID)}
+	a.pod = &podNode{Pod: p, cgroupProcesses: processes, firewall: firewall, record: filepath.Join(p.Records, p.UID)}
 	return a, nil
 }
 
@@ -173,6 +173,7 @@ func inPod(uid string) (pids []int, err error) {
 
 // podNode implements podFaults.
 type podNode struct {
+	Pod
 	*cgroupProcesses
 	firewall *nfTables
 	record   string

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -22,7 +21,11 @@ type podDisk struct {
 }
 
 func (p Pod) mountDisk(req Request) (faultyDisk, error) {
-	mounts, err := p.mountsOf(req.Into.Container)
+	process, err := p.processOf(req.Into.Container)
+	if err != nil {
+		return nil, err
+	}
+	mounts, err := os.Open(filepath.Join(process, "ns", "mnt"))
 	if err != nil {
 		return nil, err
 	}
@@ -35,21 +38,6 @@ func (p Pod) mountDisk(req Request) (faultyDisk, error) {
 		return nil, err
 	}
 	return d, errors.Join(os.Chmod(d.Data(), 0o777), d.attach()) // any user may write, as to an emptyDir
-}
-
-// mountsOf opens the mount namespace of a container of the pod.
-func (p Pod) mountsOf(container string) (*os.File, error) {
-	pids, err := inPod(p.UID)
-	if err != nil {
-		return nil, err
-	}
-	for _, pid := range pids {
-		groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid)) // it may have exited
-		if strings.Contains(string(groups), container) {
-			return os.Open(fmt.Sprintf("/proc/%d/ns/mnt", pid))
-		}
-	}
-	return nil, fmt.Errorf("this machine runs no process of container %s", container)
 }
 
 // Change takes the disk from the node meanwhile, because some changes mount it anew.

@@ -48,6 +48,9 @@ const (
 	// Kill kills the node's processes. With Request.Hold, what starts in their place is stopped at
 	// once, until Continue. Only the agent of a pod can do this.
 	Kill Action = "kill"
+	// Install copies the program Request.From from the agent's container to Request.Into. Only the
+	// agent of a pod can do this.
+	Install Action = "install"
 	// Look counts the node's processes: Message.Processes.
 	Look Action = "look"
 	// MountDisk mounts a disk that can fail at DiskPoint, with the directories in Request.Folders. Its
@@ -86,6 +89,7 @@ type Request struct {
 	Hold   bool                      `json:"hold,omitempty"`
 
 	Folders    []string           `json:"folders,omitempty"`
+	From       string             `json:"from,omitempty"`
 	Into       Place              `json:"into,omitzero"`
 	DiskFault  cluster.DiskFault  `json:"disk_fault,omitzero"`
 	DiskChange cluster.DiskChange `json:"disk_change,omitzero"`
