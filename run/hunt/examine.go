@@ -1,12 +1,9 @@
 package hunt
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -75,19 +72,14 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 	if err := h.write(f, now, t); err != nil {
 		return err
 	}
-	share := float64(t.found) / float64(t.runs)
-	if now, err = h.shrink(ctx, now, f, share); err != nil || ctx.Err() != nil {
+	if now, err = h.shrink(ctx, now, f, t.share()); err != nil || ctx.Err() != nil {
 		return err
 	}
 	return h.conclude(ctx, f, now)
 }
 
-// conclude looks for a control, and measures the smallest scenario.
+// conclude measures the smallest scenario, and looks for a control.
 func (h *hunt) conclude(ctx context.Context, f *Finding, now *small) error {
-	what, control, err := h.control(ctx, now, f)
-	if err != nil || ctx.Err() != nil {
-		return err
-	}
 	t, err := h.repeat(ctx, now.s, f, every, lastCheck)
 	if err == nil && t.found == 0 { // it is rare, but it has come back before
 		t, err = h.repeat(ctx, now.s, f, 1, 3*lastCheck)
@@ -96,43 +88,20 @@ func (h *hunt) conclude(ctx context.Context, f *Finding, now *small) error {
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
-	if control != nil {
-		head := comment(fmt.Sprintf("The control of %s.yaml: %s, all of %d runs were valid.", f.Name, what, controls))
-		if err := os.WriteFile(h.controlFile(f), append([]byte(head), control.text...), 0o644); err != nil {
-			return err
-		}
-	}
 	if err := h.write(f, now, t); err != nil {
 		return err
 	}
 	h.o.Say("%s: %d of %d runs of %s find it", f.Name, t.found, t.runs, h.file(f))
+	what, err := h.control(ctx, now, f, controlRuns(t.share()))
+	if err != nil || ctx.Err() != nil {
+		return err
+	}
 	h.update(func() { f.Examined, f.Failed, f.Of, f.Control = true, t.found, t.runs, what })
 	return nil
 }
 
-// control returns a scenario that is always valid, and how it differs from now: it lacks as few
-// faults as possible, or else a setting.
-func (h *hunt) control(ctx context.Context, now *small, f *Finding) (string, *small, error) {
-	all := slices.Collect(changes(now, func(string) bool { return true }))
-	lacks := func(c change) int { return cmp.Or(len(faults(now.s))-len(faults(c.s)), math.MaxInt) }
-	slices.SortStableFunc(all, func(a, b change) int { return cmp.Compare(lacks(a), lacks(b)) })
-	for _, c := range all {
-		next, err := compact(c.text)
-		if err != nil || bytes.Equal(next.text, now.text) || ctx.Err() != nil {
-			continue
-		}
-		t, err := h.repeat(ctx, next.s, f, 1, controls)
-		if err != nil || t.valid == controls {
-			return c.what, next, err
-		}
-	}
-	return "", nil, nil
-}
-
 func (h *hunt) path(name string) string { return filepath.Join(h.o.Dir, name) }
 func (h *hunt) file(f *Finding) string  { return h.path(f.Name + ".yaml") }
-
-func (h *hunt) controlFile(f *Finding) string { return h.path(f.Name + "-control.yaml") }
 
 // write writes the smallest scenario of a finding.
 func (h *hunt) write(f *Finding, s *small, t tally) error {

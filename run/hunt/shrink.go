@@ -22,7 +22,6 @@ import (
 const (
 	confirm   = 5  // after an anomaly, to see whether it comes back
 	lastCheck = 10 // of the smallest scenario
-	controls  = 5  // of a scenario that should be valid
 )
 
 // small is a scenario while it shrinks.
@@ -59,6 +58,9 @@ func compact(text []byte) (*small, error) {
 
 // tally counts the runs of one scenario.
 type tally struct{ found, valid, runs int }
+
+// share is the part of the runs that found the anomaly.
+func (t tally) share() float64 { return float64(t.found) / float64(t.runs) }
 
 // open reports whether more runs can decide if enough of them find the anomaly.
 func (t tally) open(enough, times int) bool {
@@ -99,7 +101,7 @@ func (h *hunt) repeat(ctx context.Context, s *scenario.Scenario, f *Finding, eno
 				t.valid++
 			}
 		}
-		if err := errors.Join(err, os.RemoveAll(h.path("trials"))); err != nil {
+		if err := errors.Join(err, os.RemoveAll(h.path(trials))); err != nil {
 			return t, err
 		}
 		h.update(func() {}) // the time has changed
@@ -107,8 +109,11 @@ func (h *hunt) repeat(ctx context.Context, s *scenario.Scenario, f *Finding, eno
 	return t, nil
 }
 
+// trials is the folder of the repetitions that go on. It is removed after them.
+const trials = "trials"
+
 // trialDir is the directory of one of the runs that go on at the same time.
-func (h *hunt) trialDir(i int) string { return filepath.Join(h.o.Dir, "trials", strconv.Itoa(i)) }
+func (h *hunt) trialDir(i int) string { return filepath.Join(h.o.Dir, trials, strconv.Itoa(i)) }
 
 // keep makes a run the one whose report the finding has.
 func (h *hunt) keep(dir string, f *Finding) error {
