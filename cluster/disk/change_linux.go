@@ -17,6 +17,8 @@ import (
 // Change changes the content of the disk for good. No program may use the disk. did describes the
 // change.
 func (d *Disk) Change(c cluster.DiskChange) (did string, err error) {
+	d.changing.Store(true)
+	defer d.changing.Store(false)
 	switch c.Do {
 	case cluster.LosePower:
 		did, err = d.losePower()

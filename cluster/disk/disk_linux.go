@@ -49,8 +49,9 @@ type Disk struct {
 	dirty   map[uint64]chunks // contents since the last fsync, by inode
 	broken  error             // why saved is not what it should be
 
-	fault atomic.Pointer[cluster.DiskFault]
-	used  atomic.Bool // something was written to the data
+	fault    atomic.Pointer[cluster.DiskFault]
+	used     atomic.Bool // something was written to the data
+	changing atomic.Bool // Change is at work, which the fault must not hinder
 }
 
 // errUnused means that a fault of the disk hits nothing.

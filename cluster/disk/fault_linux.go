@@ -24,6 +24,8 @@ const space need = 1
 // refuses returns the error with which the disk answers an operation, or 0.
 func (d *Disk) refuses(needs need) syscall.Errno {
 	switch fault := d.fault.Load(); {
+	case d.changing.Load():
+		return 0
 	case fault.Broken:
 		return syscall.EIO
 	case fault.Full && needs == space:
