@@ -1,7 +1,6 @@
 package netagent
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +16,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/google/nftables"
 	"golang.org/x/sys/unix"
 
 	"schism/cluster/wallclock"
@@ -45,6 +43,9 @@ func RunInPod(ctx context.Context, p Pod, stdin io.Reader, stdout, stderr io.Wri
 		if err := p.enter(); err != nil {
 			return tellFailure(stdout, err)
 		}
+	}
+	if err := awaitGuard(ctx, p.Records); err != nil {
+		return tellFailure(stdout, err)
 	}
 	var record string
 	a, err := p.open()
@@ -229,84 +230,4 @@ func (n *podNode) renew() (lapsed bool, err error) {
 	}
 	late, err := n.firewall.renew()
 	return lapsed || late, err
-}
-
-// undoPod continues all processes of a pod, and removes the rules of its agent.
-func undoPod(uid string) error {
-	pids, err := inPod(uid)
-	if err != nil || len(pids) == 0 {
-		return err
-	}
-	for _, pid := range pids {
-		if failed := syscall.Kill(pid, syscall.SIGCONT); !errors.Is(failed, syscall.ESRCH) {
-			err = errors.Join(err, failed)
-		}
-	}
-	namespace, opening := os.Open(fmt.Sprintf("/proc/%d/ns/net", pids[0]))
-	if opening != nil {
-		return errors.Join(err, opening)
-	}
-	defer namespace.Close()
-	conn, opening := nftables.New(nftables.WithNetNSFd(int(namespace.Fd())))
-	if opening != nil {
-		return errors.Join(err, opening)
-	}
-	return errors.Join(err, removeTable(conn))
-}
-
-func keepRecord(path string) error {
-	return os.WriteFile(path, []byte(strconv.Itoa(os.Getpid())), 0o600)
-}
-
-// endAgent kills the agent that wrote a record, if it still lives: it would renew its faults.
-func endAgent(record, uid string) {
-	text, _ := os.ReadFile(record)
-	pid, err := strconv.Atoi(string(text))
-	if err != nil {
-		return
-	}
-	command, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)) // the number may be another process's now
-	if bytes.Contains(command, []byte("pod\x00agent\x00"+uid)) {
-		_ = syscall.Kill(pid, syscall.SIGKILL) // an error means that it has just ended
-	}
-}
-
-// Guard undoes the faults of agents that died, until ctx ends. Then it undoes those of all agents
-// on this machine. It begins with those that it finds: their agents died with the guard before it.
-func Guard(ctx context.Context, records string, log io.Writer) error {
-	if err := os.MkdirAll(records, 0o700); err != nil {
-		return err
-	}
-	undo := func(untouched time.Duration) {
-		entries, err := os.ReadDir(records)
-		for _, entry := range entries {
-			record := filepath.Join(records, entry.Name())
-			about, gone := os.Stat(record)
-			if gone != nil || time.Since(about.ModTime()) < untouched {
-				continue
-			}
-			endAgent(record, entry.Name())
-			if undoing := undoPod(entry.Name()); undoing != nil { // the next round tries again
-				err = errors.Join(err, undoing)
-				continue
-			}
-			fmt.Fprintf(log, "undid the faults on pod %s, whose agent died\n", entry.Name())
-			err = errors.Join(err, os.Remove(record))
-		}
-		if err != nil {
-			fmt.Fprintln(log, err)
-		}
-	}
-	undo(0)
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			undo(Lease)
-		case <-ctx.Done():
-			undo(0)
-			return nil
-		}
-	}
 }
