@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"schism/clients/exec"
@@ -86,13 +87,21 @@ func (r *run) programs(
 
 func judgeFetched(ctx context.Context, dir history.RunDir) (*Outcome, error) {
 	if _, err := os.Stat(dir.History()); errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("the run in the cluster failed before it had a history; its log is in %s", dir)
+		return nil, fmt.Errorf("the run in the cluster failed before it had a history%s\n  its log is in %s",
+			failureIn(dir), dir)
 	}
 	result, err := Check(context.WithoutCancel(ctx), dir)
 	if result == nil {
 		return nil, fmt.Errorf("the run in the cluster has no verdict: %w; what it left is in %s", err, dir)
 	}
 	return &Outcome{Dir: dir, Result: result, Unwritten: err}, nil
+}
+
+// failureIn returns what follows runFailed in the log of a run, or "".
+func failureIn(dir history.RunDir) string {
+	log, _ := os.ReadFile(dir.Log()) // the run may have ended before it had one
+	_, why, _ := strings.Cut(string(log), runFailed)
+	return strings.TrimSpace(why)
 }
 
 // Fetch waits for the end of a run in the Kubernetes cluster that a context of kubectl names, and

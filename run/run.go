@@ -46,7 +46,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 		defer r.view.show(v)()
 	}
 	if err := r.record(ctx); err != nil {
-		r.log.Quiet("the run failed: %v", err) // the caller says so, too
+		r.log.Quiet("%s: %v", runFailed, err) // the caller says so, too
 		return nil, fmt.Errorf("%w\n  the log and the history so far are in %s", err, r.dir)
 	}
 	r.view.setPhase(Checking)
@@ -59,6 +59,9 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 	}
 	return &Outcome{Dir: r.dir, Result: result, Unwritten: err, Kept: r.kept()}, nil
 }
+
+// runFailed stands in the log before the error that ended a run.
+const runFailed = "the run failed"
 
 func (r *run) sayEarly(message string) {
 	r.log.Printf("invalid: %s. schism looks for the proof", message)
