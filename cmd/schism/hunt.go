@@ -49,7 +49,9 @@ back. The result is a scenario for "schism run", and one without the cause that 
 	flags := cmd.Flags()
 	flags.DurationVar(&f.state.For, "for", 30*time.Minute, "how long to search; with --resume, how much longer")
 	flags.StringVar(&f.state.Runtime, "runtime", "",
-		"where the nodes run: auto, docker or process (default: from the scenario)")
+		"where the nodes run: auto, docker, process or kubernetes (default: from the scenario)")
+	flags.StringVar(&f.state.Context, "context", "",
+		"the context of kubectl that names the Kubernetes cluster (default: from the scenario)")
 	flags.StringVar(&f.store, "store", "store", "the directory for hunts; each one gets a subdirectory")
 	flags.Uint64Var(&f.state.Seed, "seed", 0, "random seed for all runs (default: random)")
 	flags.StringArrayVar(&f.state.Set, "set", nil,
@@ -82,7 +84,7 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	f.options.Run.Runtime = state.Runtime
+	f.options.Run.Runtime, f.options.Run.Context = state.Runtime, state.Context
 	runtime, err := run.RuntimeFor(cmd.Context(), s, f.options.Run)
 	if err != nil {
 		return err
@@ -101,6 +103,9 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	}
 	err = hunt.Run(cmd.Context(), state, runtime, f.options)
 	line.close()
+	if err != nil && state.Runs == 0 { // there is no page
+		return err
+	}
 	fmt.Fprint(cmd.OutOrStdout(), huntSummary(state, f.options.Dir))
 	switch {
 	case err != nil:

@@ -59,6 +59,10 @@ func survey(b Base) (*space, error) {
 	if err != nil {
 		return nil, err
 	}
+	if namespace := plain.Cluster.Kubernetes.Namespace; namespace != "" {
+		return nil, fmt.Errorf("a hunt needs new clusters, so it cannot use the pods in the namespace %s: "+
+			"name their manifests in cluster.kubernetes.manifests instead", namespace)
+	}
 	s.name = strings.TrimSuffix(plain.Name, "-"+b.Variant) // parse adds it
 	s.combinations = len(plain.Combinations())
 	for _, c := range plain.Combinations() {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"schism/cluster/process"
+	"schism/kubernetes/remote"
 	"schism/nemesis"
 	"schism/scenario"
 )
@@ -127,5 +128,18 @@ func TestDraw_Crashes(t *testing.T) {
 		if without == nil && most < crashRounds || without != nil && most > 0 {
 			t.Errorf("without %v, a run has up to %d kills", without, most)
 		}
+	}
+}
+
+// Runs side by side would write the same keys there, and strike each other's nodes.
+func TestSurvey_PodsThatAlreadyRun(t *testing.T) {
+	const text = `
+name: shop
+cluster: {kubernetes: {context: staging, namespace: shop, pods: [db-0]}}
+client: {driver: postgres, port: 5432}
+`
+	_, err := survey(Base{Path: "shop.yaml", Text: []byte(text), Runtime: remote.Runtime{}})
+	if err == nil || !strings.Contains(err.Error(), "cluster.kubernetes.manifests") {
+		t.Errorf("the error is %v, want one that names manifests", err)
 	}
 }

@@ -21,6 +21,7 @@ type State struct {
 	Set     []string `json:"set,omitempty"`
 	Without []string `json:"without,omitempty"`
 	Runtime string   `json:"runtime"`
+	Context string   `json:"context,omitempty"` // of kubectl
 	Seed    uint64   `json:"seed"`
 
 	For      time.Duration  `json:"for"`
