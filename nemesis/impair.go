@@ -95,15 +95,15 @@ type impairLinks struct {
 func (s *impairLinks) Describe() history.Fault { return s.fault }
 
 // Before checks that the whole load arrives over every link: a link that was bad already would seem
-// to prove the fault.
+// to prove the fault. Each link must do so once, and not all of them at the same time.
 func (s *impairLinks) Before(ctx context.Context, e *Env) error {
-	sound := e.unaffected(s.links, s)
-	if len(sound) < len(s.links) {
+	unproven := e.unaffected(s.links, s)
+	if len(unproven) < len(s.links) {
 		return errors.New("another fault already affects some of the links")
 	}
 	for began := clock.Now(ctx); ; {
-		whole, came, err := s.whole(ctx, e, sound)
-		if err != nil || whole {
+		bad, came, err := s.notWhole(ctx, e, unproven)
+		if unproven = bad; err != nil || len(bad) == 0 {
 			return err
 		}
 		if clock.Since(ctx, began) > beforeBound {
@@ -114,7 +114,7 @@ func (s *impairLinks) Before(ctx context.Context, e *Env) error {
 
 // beforeBound is how long a link gets to prove that it works properly. On a loaded machine,
 // messages may be late.
-const beforeBound = 2 * time.Second
+const beforeBound = 5 * time.Second
 
 func (s *impairLinks) Apply(ctx context.Context, e *Env) error { return e.impair(ctx, s, true) }
 
@@ -138,25 +138,27 @@ func (s *impairLinks) Undo(ctx context.Context, e *Env) error { return e.impair(
 // Gone checks that the links are whole again, except those that another fault affects.
 func (s *impairLinks) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	sound := e.unaffected(s.links, s)
-	whole, came, err := s.whole(ctx, e, sound)
-	return whole, fmt.Sprintf("%d of %d links measured: %s", len(sound), len(s.links), came), err
+	bad, came, err := s.notWhole(ctx, e, sound)
+	return len(bad) == 0 && err == nil, fmt.Sprintf("%d of %d links measured: %s", len(sound), len(s.links), came), err
 }
 
-// whole reports whether the whole load arrives over the links.
-func (s *impairLinks) whole(ctx context.Context, e *Env, links []cluster.Link) (bool, string, error) {
+// notWhole returns the links over which the load does not arrive whole and in time.
+func (s *impairLinks) notWhole(
+	ctx context.Context, e *Env, links []cluster.Link,
+) (bad []cluster.Link, seen string, err error) {
 	if len(links) == 0 {
-		return true, "other faults still affect them", nil
+		return nil, "other faults still affect them", nil
 	}
 	came, err := s.send(ctx, e, links)
 	if err != nil {
-		return false, "", err
+		return nil, "", err
 	}
 	for _, l := range links {
 		if a := came[l]; a.Messages < s.load.Messages || s.how.Delay > 0 && a.Fastest >= (s.how.Delay-s.how.Jitter)/2 {
-			return false, s.arrivedText(came), nil
+			bad = append(bad, l)
 		}
 	}
-	return true, s.arrivedText(came), nil
+	return bad, s.arrivedText(came), nil
 }
 
 // send sends the load, with more time if other faults delay it.

@@ -23,6 +23,8 @@ type lossy struct {
 	noImpair, noHeal bool
 	// Links that lose half by themselves, and links that lose everything when impaired.
 	already, deafness map[cluster.Link]bool
+	// busy is a machine on which the last of several links is late, until the first fault.
+	busy bool
 }
 
 func (n *lossy) Impair(_ context.Context, links map[cluster.Link]cluster.Impairment) error {
@@ -31,7 +33,7 @@ func (n *lossy) Impair(_ context.Context, links map[cluster.Link]cluster.Impairm
 	if n.noImpair && len(links) > 0 || n.noHeal && len(links) == 0 {
 		return nil
 	}
-	n.state = links
+	n.state, n.busy = links, false
 	return nil
 }
 
@@ -45,7 +47,7 @@ func (n *lossy) SendLoad(
 	for _, l := range links {
 		is := n.state[l]
 		share := (1 - is.Loss) * (1 - is.Corrupt)
-		if n.already[l] {
+		if n.already[l] || n.busy && len(links) > 1 && l == links[len(links)-1] {
 			share /= 2
 		}
 		if n.deafness[l] && is.Loss > 0 || n.cut[l] {
@@ -83,6 +85,7 @@ func TestImpair_Life(t *testing.T) {
 		"rate limit":             {&lossy{}, limit, full},
 		"delay":                  {&lossy{}, late, full},
 		"corrupt":                {&lossy{}, "nemesis: [{at: 1s, for: 3s, corrupt: {of: 10%, links: n1->n2}}]", full},
+		"a busy machine":         {&lossy{busy: true}, limit, full},
 		"no delay":               {&lossy{noImpair: true}, late, inVain},
 		"loss that does nothing": {&lossy{noImpair: true}, loss, inVain},
 		"no limit":               {&lossy{noImpair: true}, limit, inVain},
