@@ -27,7 +27,7 @@ func undoPod(uid string) error {
 			err = errors.Join(err, failed)
 		}
 	}
-	namespace, opening := os.Open(fmt.Sprintf("/proc/%d/ns/net", pids[0]))
+	namespace, opening := networkOf(pids, machineInit)
 	if opening != nil {
 		return errors.Join(err, opening)
 	}

@@ -67,22 +67,42 @@ func (p Pod) enter() error {
 	if err != nil {
 		return err
 	}
-	if len(pids) == 0 {
-		return fmt.Errorf("this machine runs no process of pod %s", p.UID)
-	}
 	binary, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", pids[0]))
+	namespace, err := networkOf(pids, machineInit)
 	if err != nil {
-		return err
+		return fmt.Errorf("pod %s: %w", p.UID, err)
 	}
 	runtime.LockOSThread()
 	if err := unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("cannot enter the network of the pod: %w", err)
 	}
 	return unix.Exec(binary, os.Args, append(os.Environ(), entered+"="+p.UID))
+}
+
+// machineInit is a process in the network of the machine.
+const machineInit = 1
+
+// networkOf opens the network namespace of a pod with these processes. Not each of them will do:
+// the command of a probe may have ended, or it is just starting and still in the machine's network.
+func networkOf(pids []int, ofMachine int) (*os.File, error) {
+	machine, err := os.Stat(fmt.Sprintf("/proc/%d/ns/net", ofMachine))
+	if err != nil {
+		return nil, err
+	}
+	for _, pid := range pids {
+		namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", pid))
+		if err != nil {
+			continue
+		}
+		if about, err := namespace.Stat(); err == nil && !os.SameFile(about, machine) {
+			return namespace, nil
+		}
+		namespace.Close()
+	}
+	return nil, errors.New("this machine runs no process in its network")
 }
 
 func (p Pod) open() (*agent, error) {
