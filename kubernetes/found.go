@@ -2,9 +2,13 @@ package kubernetes
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
+	"net/netip"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -19,8 +23,16 @@ type foundProgram struct {
 	restarts atomic.Int64 // of all containers of the pod, that schism ordered or has reported
 }
 
-// begin has nothing to do: the program runs.
-func (*foundProgram) begin(context.Context) error { return nil }
+// begin prepares for a program that reaches the other nodes through Services.
+func (p *foundProgram) begin(ctx context.Context) error {
+	var all []netip.Addr
+	for _, n := range p.cluster.nodes {
+		all = slices.AppendSeq(all, maps.Values(n.Addresses))
+	}
+	slices.SortFunc(all, netip.Addr.Compare)
+	_, err := p.Agent.Ask(ctx, netagent.Request{Do: netagent.Sign, Nodes: all})
+	return err
+}
 
 func (*foundProgram) ended() <-chan struct{} { return nil }
 
@@ -140,6 +152,10 @@ func (n *node) find(ctx context.Context) error {
 	seen, err := c.awaitPod(ctx, c.namespace, n.pod)
 	if err != nil {
 		return err
+	}
+	if seen.Spec.HostNetwork {
+		return errors.New("its pod has hostNetwork, so a cut would strike everything on its machine: " +
+			"test a copy of the database without hostNetwork")
 	}
 	n.containers, n.container = seen.containers(), seen.Spec.Containers[0].Name
 	p.restarts.Store(seen.restarts())

@@ -16,29 +16,41 @@ import (
 	"schism/cluster/clustertest"
 )
 
-// pausedPod starts a StatefulSet whose liveness probe may fail this often, and pauses its pod
-// web-0. expect waits for an incident with a text.
-func pausedPod(t *testing.T, failures int) (c *Cluster, expect func(text string)) {
-	r := newRuntime(t)
+// web applies testdata/web.yaml with some texts replaced, and returns the spec for its pods.
+func web(t *testing.T, r *Runtime, pods []string, oldAndNew ...string) cluster.Spec {
 	text, err := os.ReadFile("testdata/web.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
 	kubectl(t, "apply", "--namespace", r.Namespace, "--filename",
-		tempFile(t, strings.Replace(string(text), "FAILURES", strconv.Itoa(failures), 1)))
+		tempFile(t, strings.NewReplacer(oldAndNew...).Replace(string(text))))
 	spec := clustertest.Spec(t, cluster.Program{Running: true,
 		Ports: []cluster.Port{{Name: cluster.ClientPort, Number: 8080}}})
-	incidents := make(chan cluster.Incident, 100)
-	spec.Nodes, spec.Report = []string{"web-0"}, func(i cluster.Incident) { incidents <- i }
+	spec.Nodes = pods
+	return spec
+}
+
+func start(t *testing.T, r *Runtime, spec cluster.Spec) *Cluster {
 	started, err := r.Start(t.Context(), spec)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = started.Close(context.Background()) })
-	if err := started.PauseNode(t.Context(), "web-0"); err != nil {
+	return started.(*Cluster)
+}
+
+// pausedPod starts a StatefulSet whose liveness probe may fail this often, and pauses its pod
+// web-0. expect waits for an incident with a text.
+func pausedPod(t *testing.T, failures int) (c *Cluster, expect func(text string)) {
+	r := newRuntime(t)
+	spec := web(t, r, []string{"web-0"}, "failureThreshold: 1000", "failureThreshold: "+strconv.Itoa(failures))
+	incidents := make(chan cluster.Incident, 100)
+	spec.Report = func(i cluster.Incident) { incidents <- i }
+	c = start(t, r, spec)
+	if err := c.PauseNode(t.Context(), "web-0"); err != nil {
 		t.Fatal(err)
 	}
-	return started.(*Cluster), func(text string) {
+	return c, func(text string) {
 		t.Helper()
 		for limit := time.After(2 * time.Minute); ; {
 			select {
@@ -82,4 +94,40 @@ func TestFound_Operator(t *testing.T) {
 		state, err := c.State(t.Context(), "web-0")
 		return now != before && state == cluster.Running, fmt.Sprint(now, state, err)
 	})
+}
+
+// TestFound_Service cuts the way of the answers that come from the address of a Service.
+func TestFound_Service(t *testing.T) {
+	r := newRuntime(t)
+	c := start(t, r, web(t, r, []string{"web-0", "web-1"}, "replicas: 1", "replicas: 2"))
+	service := kubectl(t, "expose", "--namespace", r.Namespace, "pod/web-0", "--port", "8080", "--output",
+		"jsonpath={.spec.clusterIP}")
+	answers := func() (bool, string) {
+		out, err := c.Exec(t.Context(), "web-1",
+			[]string{"timeout", "2", "bash", "-c", `exec 3<>/dev/tcp/$0/8080 && echo >&3 && cat <&3`, service})
+		return strings.Contains(out, "200 OK"), fmt.Sprint(out, err)
+	}
+	clustertest.Eventually(t, "web-0 answers through its Service", time.Minute, answers)
+	if err := c.SetCuts(t.Context(), []cluster.Link{{From: "web-0", To: "web-1"}}); err != nil {
+		t.Fatal(err)
+	}
+	if answered, _ := answers(); answered {
+		t.Error("an answer came over the cut link")
+	}
+	if err := c.SetCuts(t.Context(), nil); err != nil {
+		t.Fatal(err)
+	}
+	clustertest.Eventually(t, "web-0 answers after the cut", time.Minute, answers)
+}
+
+func TestFound_HostNetwork(t *testing.T) {
+	r := newRuntime(t)
+	c, err := r.Start(t.Context(), web(t, r, []string{"web-0"}, "hostNetwork: false", "hostNetwork: true"))
+	if err == nil {
+		_ = c.Close(t.Context())
+		t.Fatal("the cluster started")
+	}
+	if !strings.Contains(err.Error(), "web-0: its pod has hostNetwork") {
+		t.Error(err)
+	}
 }

@@ -18,8 +18,9 @@ type pod struct {
 		DeletionTimestamp string
 	}
 	Spec struct {
-		NodeName   string
-		Containers []struct{ Name, Image string }
+		NodeName    string
+		HostNetwork bool
+		Containers  []struct{ Name, Image string }
 	}
 	Status struct {
 		Phase, PodIP, Message string

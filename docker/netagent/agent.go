@@ -193,6 +193,8 @@ func (a *agent) do(req Request) (answer Message, err error) {
 		if err = a.firewall.impair(req.Impair); err == nil {
 			a.impaired = len(req.Impair)
 		}
+	case Sign:
+		err = a.sign(req.Nodes)
 	case Count:
 		answer.Dropped, err = a.firewall.dropped()
 	case Send:

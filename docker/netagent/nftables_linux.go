@@ -31,6 +31,7 @@ type nfTables struct {
 	// hold delays or damages the packets in these queues, and releases those in others.
 	hold func(map[uint16]Impairment) error
 
+	signers  []netip.Addr // of all nodes: see sign
 	blocked  []netip.Addr
 	impaired map[netip.Addr]Impairment
 	droppers []netip.Addr          // the source of each rule that counts, in their order
@@ -104,10 +105,14 @@ func (f *nfTables) write() error {
 	}
 	f.conn.FlushChain(f.faults)
 	add := func(source netip.Addr, how ...expr.Any) {
-		f.conn.AddRule(&nftables.Rule{Table: f.table, Chain: f.faults, Exprs: append(comesFrom(source), how...)})
+		for _, match := range f.sentBy(source) {
+			f.conn.AddRule(&nftables.Rule{Table: f.table, Chain: f.faults, Exprs: append(match, how...)})
+		}
 	}
 	drop := func(source netip.Addr, which ...expr.Any) {
-		f.droppers = append(f.droppers, source)
+		for range f.sentBy(source) {
+			f.droppers = append(f.droppers, source)
+		}
 		add(source, append(which, &expr.Counter{}, &expr.Verdict{Kind: expr.VerdictDrop})...)
 	}
 	for _, source := range f.blocked {
@@ -188,18 +193,23 @@ func (f *nfTables) dropped() (map[netip.Addr]uint64, error) {
 	return sum, nil
 }
 
-// comesFrom matches the packets from an address.
-func comesFrom(source netip.Addr) []expr.Any {
-	family, offset := byte(unix.NFPROTO_IPV4), uint32(12)
-	if source.Is6() {
-		family, offset = unix.NFPROTO_IPV6, 8
+// comesFrom matches the packets from an address, or with CmpOpNeq those from others of its family.
+func comesFrom(source netip.Addr, op expr.CmpOp) []expr.Any { return hasAddress(0, op, source) }
+
+func goesTo(destination netip.Addr) []expr.Any { return hasAddress(1, expr.CmpOpEq, destination) }
+
+// hasAddress compares the source (0) or the destination (1), which follows it in the header.
+func hasAddress(nth uint32, op expr.CmpOp, ip netip.Addr) []expr.Any {
+	family, first := byte(unix.NFPROTO_IPV4), uint32(12)
+	if ip.Is6() {
+		family, first = unix.NFPROTO_IPV6, 8
 	}
-	address := source.AsSlice()
+	size := uint32(ip.BitLen() / 8)
 	return []expr.Any{
 		&expr.Meta{Key: expr.MetaKeyNFPROTO, Register: 1},
 		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{family}},
-		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: offset, Len: uint32(len(address))},
-		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: address},
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: first + nth*size, Len: size},
+		&expr.Cmp{Op: op, Register: 1, Data: ip.AsSlice()},
 	}
 }
 

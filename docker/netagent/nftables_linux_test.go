@@ -11,9 +11,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// TestTables sends datagrams in a network namespace of its own, in which all packets come from one
-// address.
-func TestTables(t *testing.T) {
+// ownNetwork moves the test to a network namespace of its own.
+func ownNetwork(t *testing.T) {
+	t.Helper()
 	if os.Getuid() != 0 {
 		t.Skip("only root has network namespaces")
 	}
@@ -24,6 +24,11 @@ func TestTables(t *testing.T) {
 	if out, err := exec.Command("ip", "link", "set", "lo", "up").CombinedOutput(); err != nil {
 		t.Skipf("%v: %s", err, out)
 	}
+}
+
+// TestTables sends datagrams that all come from one address.
+func TestTables(t *testing.T) {
+	ownNetwork(t)
 	held := make(map[uint16]Impairment)
 	f, err := openTables(func(queues map[uint16]Impairment) error { held = queues; return nil })
 	if err != nil {

@@ -2,6 +2,7 @@ package netagent
 
 import (
 	"errors"
+	"net/netip"
 	"time"
 )
 
@@ -12,6 +13,8 @@ type podFaults interface {
 	kill() error
 	// install copies a program into a container of the pod.
 	install(from string, into Place) error
+	// sign marks the packets between these addresses.
+	sign(nodes []netip.Addr) error
 	// stopNew stops what has started in the node.
 	stopNew() error
 	// renew keeps the faults from ending by themselves. lapsed means that they had ended, because the
@@ -41,6 +44,13 @@ func (a *agent) install(from string, into Place) error {
 		return errors.New("only the agent of a pod installs programs")
 	}
 	return a.pod.install(from, into)
+}
+
+func (a *agent) sign(nodes []netip.Addr) error {
+	if a.pod == nil {
+		return errors.New("only the agent of a pod signs packets")
+	}
+	return a.pod.sign(nodes)
 }
 
 func (a *agent) holdDue() <-chan time.Time {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -225,6 +226,8 @@ func (n *podNode) kill() error {
 		}
 	}
 }
+
+func (n *podNode) sign(nodes []netip.Addr) error { return n.firewall.sign(nodes) }
 
 func (n *podNode) stopNew() error {
 	list, err := n.list()

@@ -35,6 +35,9 @@ const (
 	// Impair drops, delays or damages packets from the addresses in Request.Impair. This is also the
 	// whole desired state. Block is not affected.
 	Impair Action = "impair"
+	// Sign makes Block and Impair also reach packets that come from the address of a Service.
+	// Request.Nodes has the addresses of all nodes. Only the agent of a pod can do this.
+	Sign Action = "sign"
 	// Count asks how many packets were dropped so far: Message.Dropped.
 	Count Action = "count"
 	// Send sends the datagrams of Request.Probe. The answer comes when the first round is sent.
@@ -84,6 +87,7 @@ type Request struct {
 	Do     Action                    `json:"do"`
 	Block  []netip.Addr              `json:"block,omitempty"`
 	Impair map[netip.Addr]Impairment `json:"impair,omitempty"`
+	Nodes  []netip.Addr              `json:"nodes,omitempty"`
 	Probe  *Probe                    `json:"probe,omitempty"`
 	Nonce  string                    `json:"nonce,omitempty"`
 	Hold   bool                      `json:"hold,omitempty"`
