@@ -39,11 +39,21 @@ func (a *agent) kill(hold bool) error {
 	return a.pod.kill()
 }
 
+// install can take longer than a Lease on a busy disk. The guard must not take the agent for dead.
 func (a *agent) install(from string, into Place) error {
 	if a.pod == nil {
 		return errors.New("only the agent of a pod installs programs")
 	}
-	return a.pod.install(from, into)
+	done := make(chan error)
+	go func() { done <- a.pod.install(from, into) }()
+	for {
+		select {
+		case err := <-done:
+			return err
+		case <-a.ticks:
+			a.renew()
+		}
+	}
 }
 
 func (a *agent) sign(nodes []netip.Addr) error {
