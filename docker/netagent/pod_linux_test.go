@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"syscall"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestNetworkOf(t *testing.T) {
@@ -27,4 +29,33 @@ func TestNetworkOf(t *testing.T) {
 	if want := fmt.Sprintf("/proc/%d/ns/net", database.Process.Pid); namespace.Name() != want {
 		t.Errorf("got %s, want %s", namespace.Name(), want)
 	}
+}
+
+// slowPod takes a minute to install a program.
+type slowPod struct {
+	podFaults
+	renewed time.Time
+}
+
+func (*slowPod) install(string, Place) error {
+	time.Sleep(time.Minute)
+	return nil
+}
+
+func (p *slowPod) renew() (lapsed bool, err error) {
+	p.renewed = time.Now()
+	return false, nil
+}
+
+func TestInstall_KeepsTheLease(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pod := &slowPod{renewed: time.Now()}
+		a := &agent{pod: pod, ticks: time.Tick(tick)}
+		if err := a.install("program", Place{}); err != nil {
+			t.Fatal(err)
+		}
+		if since := time.Since(pod.renewed); since >= Lease {
+			t.Errorf("the last sign of life was %v ago", since)
+		}
+	})
 }
