@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -42,6 +43,11 @@ const (
 func (w *writer) episode() string {
 	e := &episode{writer: w, victims: w.selector(), letter: 'a' + rune(w.episodes)}
 	w.episodes++
+	if w.elects && w.leads && !w.base.Flat && w.chance(13) {
+		if step, ok := e.succession(); ok {
+			return step
+		}
+	}
 	strain, strained := w.kind(nemesis.StrainsNodes, nemesis.StrainsLinks)
 	failure, fails := w.kind(nemesis.CutsLinks, nemesis.StopsNodes, nemesis.Maintains)
 	if strings.Contains(strain.Form.Text, "$rate") { // a node starts again with a clock that is right
@@ -52,8 +58,10 @@ func (w *writer) episode() string {
 		return w.wait(failover)
 	case !fails || strained && w.base.Flat && w.chance(40):
 		return e.lasting(e.fault(strain, same))
-	case !strained || w.base.Flat || w.chance(30):
-		return e.failure(failure, 80)
+	case !strained || w.base.Flat || w.chance(20):
+		return e.failure(failure, 60)
+	case failure.Form.Class == nemesis.StopsNodes: // a node that is down feels no strain: draw once more
+		failure, _ = w.kind(nemesis.CutsLinks, nemesis.StopsNodes, nemesis.Maintains)
 	}
 	e.mild = failure.Form.Class == nemesis.Maintains
 	outer := e.fault(strain, same)
@@ -85,33 +93,55 @@ func (e *episode) failure(kind nemesis.Kind, percent int) string {
 		return "{" + first + "}"
 	}
 	second, ok := e.kind(nemesis.CutsLinks, nemesis.StopsNodes)
-	if !ok || e.base.Flat || !e.chance(percent) {
+	down := kind.Form.Class == nemesis.StopsNodes && second.Form.Class == nemesis.StopsNodes
+	if !ok || down || e.base.Flat || !e.chance(percent) { // a node that is down cannot be stopped
 		return e.lasting(first)
 	}
-	stops := kind.Form.Class == nemesis.StopsNodes
-	deposes := e.elects && e.victims == nemesis.Leader && (stops || isolation.MatchString(first))
-	switch {
-	case deposes && e.chance(80): // the next leader fails, too, when it has acknowledged a few writes
-		return during(first, "{until: leader changed, within: 30s}",
-			e.wait(pick(e.random, []float64{unnoticed / 2, unnoticed, unnoticed})), e.second(second, nemesis.Leader))
-	case stops && second.Form.Class == nemesis.StopsNodes:
-		return e.lasting(first) // a node that is down cannot be stopped
-	}
+	name := e.name()
 	nodes := pick(e.random, []nemesis.Selector{same, nemesis.Minority, nemesis.Majority, nemesis.All})
-	return during(first, e.second(second, nodes), e.wait(1))
+	return during(first, e.second(e.fault(second, nodes), name), e.wait(1))
 }
 
-// isolation matches the cuts after which no other node hears the victims.
-var isolation = regexp.MustCompile(`^(partition: \[|one-way: \{from: )(leader|nodes of)`)
-
-// second writes a failure inside another one. It ends first, or lasts longer: then the victims of
-// the first one come back to a cluster that lacks other nodes.
-func (e *episode) second(kind nemesis.Kind, nodes nemesis.Selector) string {
-	first := e.name()
-	if e.chance(35) {
-		return e.lasting(e.fault(kind, nodes))
+// second writes a failure inside the one with the name first. It ends before that, or lasts longer:
+// then the victims of the first one come back to a cluster that lacks other nodes.
+func (e *episode) second(fault, first string) string {
+	if e.chance(25) {
+		return e.lasting(fault)
 	}
-	return during(e.fault(kind, nodes), "{end: "+first+"}", e.wait(failover/2))
+	return during(fault, "{end: "+first+"}", e.wait(failover/2))
+}
+
+// succession writes a failure of the leader, and one of the next leader when that has acknowledged
+// a few writes. The two then have logs that disagree. Mostly they fail in the same way.
+func (e *episode) succession() (step string, ok bool) {
+	first, ok := e.deposing()
+	if !ok {
+		return "", false
+	}
+	second := first
+	if other, ok := e.deposing(); ok && e.chance(40) {
+		second = other
+	}
+	outer := e.fault(first, nemesis.Leader)
+	name := e.name()
+	return during(outer, "{until: leader changed, within: 30s}",
+		e.wait(pick(e.random, []float64{unnoticed / 2, unnoticed / 2, unnoticed})),
+		e.second(e.fault(second, nemesis.Leader), name)), true
+}
+
+// isolations are the forms of cuts after which no other node hears the victims.
+var isolations = map[string]string{"partition": "[$nodes, rest]", "one-way": "{from: $nodes, to: rest}"}
+
+// deposing chooses a failure after which the others need a new leader.
+func (e *episode) deposing() (kind nemesis.Kind, ok bool) {
+	var kinds []nemesis.Kind
+	for _, k := range e.kinds {
+		if text, isolates := isolations[k.Name]; isolates || k.Form.Class == nemesis.StopsNodes {
+			k.Form.Text = cmp.Or(text, k.Form.Text)
+			kinds = append(kinds, k)
+		}
+	}
+	return e.weighted(kinds)
 }
 
 // name returns the name of the last fault.
@@ -167,11 +197,16 @@ const leastDrift = 0.05
 
 // kind chooses a fault of one of the classes, if the run has any.
 func (w *writer) kind(classes ...nemesis.Class) (kind nemesis.Kind, ok bool) {
+	return w.weighted(slices.DeleteFunc(slices.Clone(w.kinds), func(k nemesis.Kind) bool {
+		return !slices.Contains(classes, k.Form.Class) || w.drift < leastDrift && strings.Contains(k.Form.Text, "$rate")
+	}))
+}
+
+// weighted chooses one of some kinds, each as often as its form says.
+func (w *writer) weighted(kinds []nemesis.Kind) (kind nemesis.Kind, ok bool) {
 	var lots []nemesis.Kind
-	for _, k := range w.kinds {
-		if slices.Contains(classes, k.Form.Class) && (w.drift >= leastDrift || !strings.Contains(k.Form.Text, "$rate")) {
-			lots = append(lots, slices.Repeat([]nemesis.Kind{k}, k.Form.Weight)...)
-		}
+	for _, k := range kinds {
+		lots = append(lots, slices.Repeat([]nemesis.Kind{k}, k.Form.Weight)...)
 	}
 	if len(lots) == 0 {
 		return kind, false

@@ -42,8 +42,10 @@ func (s *space) schedule(random *rand.Rand, of *scenario.Scenario, kinds []nemes
 		w.beat = min(max(system.LeastElectionTimeout(), 150*time.Millisecond), 5*time.Second)
 		w.elects = len(of.Nodes()) > 2
 	}
-	if slices.ContainsFunc(kinds, func(k nemesis.Kind) bool { return k.Name == "kill" }) && w.chance(w.crashShare()) {
-		return "[" + w.crashes() + "]"
+	for _, crash := range []string{"power-loss", "kill"} {
+		if slices.ContainsFunc(kinds, func(k nemesis.Kind) bool { return k.Name == crash }) && w.chance(w.crashShare()) {
+			return "[" + w.crashes(crash) + "]"
+		}
 	}
 	// Each run leaves some kinds out, because faults hide the effects of others: swarm testing.
 	w.kinds = slices.DeleteFunc(slices.Clone(kinds), func(nemesis.Kind) bool { return w.chance(30) })
@@ -71,8 +73,8 @@ func (w *writer) sequence() string {
 	return w.inOrder(steps)
 }
 
-// crashShare is the percentage of runs that have only crashes. A slow system has few runs with few
-// episodes in a hunt, so it needs a larger share for the same number of crashes.
+// crashShare is the percentage of runs that have only crashes of one kind. A slow system has few
+// runs with few episodes in a hunt, so it needs a larger share for the same number of crashes.
 func (w *writer) crashShare() int {
 	if w.beat < time.Second {
 		return 5
@@ -80,13 +82,13 @@ func (w *writer) crashShare() int {
 	return 25
 }
 
-// crashes writes kills after which the nodes start again at once. They look for bugs of the
-// recovery from disk, which depend on the moment of the kill, and on no time-out.
-func (w *writer) crashes() string {
+// crashes writes faults after which the nodes start again at once. They look for bugs of the
+// recovery from disk, which depend on the moment of the crash, and on no time-out.
+func (w *writer) crashes(kind string) string {
 	var steps []string
 	for range crashRounds {
 		nodes := pick(w.random, []nemesis.Selector{nemesis.One, nemesis.One, nemesis.All})
-		steps = append(steps, "{kill: "+string(nodes)+", for: 100ms}", w.recovery(min(3, 3/w.beat.Seconds())))
+		steps = append(steps, "{"+kind+": "+string(nodes)+", for: 100ms}", w.recovery(min(3, 3/w.beat.Seconds())))
 	}
 	return w.inOrder(steps)
 }
