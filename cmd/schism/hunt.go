@@ -145,6 +145,12 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 		return nil, errors.New("name either a scenario or, with --resume, the directory of a hunt")
 	}
 	if f.resume != "" {
+		for _, name := range []string{"runtime", "context", "store", "seed", "set", "variant", "without"} {
+			if cmd.Flags().Changed(name) {
+				return nil, fmt.Errorf("a hunt goes on as it began, so --resume cannot change --%s: "+
+					"leave that out, or start a new hunt", name)
+			}
+		}
 		f.options.Dir = f.resume
 		state, err := hunt.LoadState(f.resume)
 		if err != nil {

@@ -19,10 +19,8 @@ import (
 
 // change makes a scenario a bit smaller.
 type change struct {
-	*small        // the scenario after it
-	what   string // "without kill: leader"
-	nth    int    // of the changes with these words
-	steps  bool   // it changes which faults there are
+	*small // the scenario after it
+	Attempt
 }
 
 // changes returns what could make a scenario smaller, the boldest changes first. free says which
@@ -44,7 +42,7 @@ func changes(now *small, free func(path string) bool) iter.Seq[change] {
 				}
 				count[what]++
 				s, err := scenario.Parse("", text)
-				if err == nil && fair(now.s, s) && !yield(change{&small{s, text}, what, count[what], k == 0}) {
+				if err == nil && fair(now.s, s) && !yield(change{&small{s, text}, Attempt{what, count[what], k == 0}}) {
 					return
 				}
 			}
@@ -251,6 +249,9 @@ func shorterRun(s *scenario.Scenario, doc *yaml.Node) []edit {
 	return edits
 }
 
+// fewestNodes is the size of the smallest cluster that survives the loss of a node.
+const fewestNodes = 3
+
 // smallerValues returns changes to fewer nodes, clients and keys.
 func smallerValues(s *scenario.Scenario, doc *yaml.Node) []edit {
 	var edits []edit
@@ -259,7 +260,7 @@ func smallerValues(s *scenario.Scenario, doc *yaml.Node) []edit {
 		now           int
 		values        []int
 	}{
-		{"cluster", "nodes", s.Cluster.Nodes, []int{3}},
+		{"cluster", "nodes", s.Cluster.Nodes, []int{fewestNodes}},
 		{"workload", "clients", s.Workload.Clients, []int{2, 6, 20}},
 		{"workload", "keys", s.Workload.Keys, []int{1}},
 	} {

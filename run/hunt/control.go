@@ -41,9 +41,9 @@ func (h *hunt) control(ctx context.Context, now *small, f *Finding, runs int) (s
 			return "", err
 		}
 		if t.valid == runs {
-			h.o.Say("%s has a control: %s, all of %d runs are valid", f.Name, c.what, runs)
-			head := comment(fmt.Sprintf("The control of %s.yaml: %s, all of %d runs were valid.", f.Name, c.what, runs))
-			return c.what, os.WriteFile(h.controlFile(f), append([]byte(head), next.text...), 0o644)
+			h.o.Say("%s has a control: %s, all of %d runs are valid", f.Name, c.What, runs)
+			head := comment(fmt.Sprintf("The control of %s.yaml: %s, all of %d runs were valid.", f.Name, c.What, runs))
+			return c.What, os.WriteFile(h.controlFile(f), append([]byte(head), next.text...), 0o644)
 		}
 	}
 	h.o.Say("%s has no control: no smaller scenario is valid %d times in a row", f.Name, runs)

@@ -34,7 +34,8 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 	if err != nil {
 		return err
 	}
-	if text, err = struck(text, dir); err != nil {
+	// If a system does not say who leads, its roles often go with the names of its nodes.
+	if text, err = struck(text, dir, !h.leads); err != nil {
 		return err
 	}
 	first, err := compact(text)
@@ -55,9 +56,22 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 			return err
 		}
 	}
-	t, err := h.repeat(ctx, now.s, f, every, confirm)
+	if f.Failed == 0 {
+		if err := h.comeBack(ctx, f, now); err != nil || f.Failed == 0 {
+			return err
+		}
+	}
+	if now, err = h.shrink(ctx, now, f); err != nil || ctx.Err() != nil {
+		return err
+	}
+	return h.conclude(ctx, f, now)
+}
+
+// comeBack repeats the scenario of a finding, and counts how often the anomaly comes back.
+func (h *hunt) comeBack(ctx context.Context, f *Finding, s *small) error {
+	t, err := h.repeat(ctx, s.s, f, every, confirm)
 	if err == nil && t.found == 0 { // a race may need more attempts
-		t, err = h.repeat(ctx, now.s, f, every, confirm)
+		t, err = h.repeat(ctx, s.s, f, every, confirm)
 		t.runs += confirm
 	}
 	if err != nil || ctx.Err() != nil {
@@ -69,13 +83,11 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 		return nil
 	}
 	h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
-	if err := h.write(f, now, t); err != nil {
+	if err := h.write(f, s, t); err != nil {
 		return err
 	}
-	if now, err = h.shrink(ctx, now, f, t.share()); err != nil || ctx.Err() != nil {
-		return err
-	}
-	return h.conclude(ctx, f, now)
+	h.update(func() { f.Failed, f.Of = t.found, t.runs })
+	return nil
 }
 
 // conclude measures the smallest scenario, and looks for a control.
@@ -96,7 +108,7 @@ func (h *hunt) conclude(ctx context.Context, f *Finding, now *small) error {
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
-	h.update(func() { f.Examined, f.Failed, f.Of, f.Control = true, t.found, t.runs, what })
+	h.update(func() { f.Examined, f.Failed, f.Of, f.Control, f.Rejected = true, t.found, t.runs, what, nil })
 	return nil
 }
 
@@ -156,7 +168,7 @@ func (h *hunt) known(ctx context.Context, s *small, f *Finding) (*Finding, error
 			continue
 		}
 		either := &Finding{Name: f.Name, Anomalies: slices.Concat(f.Anomalies, other.Anomalies)}
-		t, err := h.repeat(ctx, moved.s, either, 1, tries(float64(other.Failed)/float64(other.Of)))
+		t, err := h.repeat(ctx, moved.s, either, 1, tries(other.share()))
 		if err != nil || t.found > 0 {
 			return other, err
 		}

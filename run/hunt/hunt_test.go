@@ -142,8 +142,8 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 func TestHunt_Resumes(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	o := Options{Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30, Say: func(format string, _ ...any) {
-		if strings.Contains(format, "smaller") {
+	o := Options{Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30, Say: t.Logf, Show: func(s State) {
+		if len(s.Findings) > 0 && len(s.Findings[0].Rejected) > 0 {
 			stop()
 		}
 	}}
@@ -161,9 +161,21 @@ func TestHunt_Resumes(t *testing.T) {
 	ctx, stop = context.WithCancel(t.Context())
 	defer stop()
 	first, runs := state.Findings[0], state.Runs
-	o.Say, o.Show = t.Logf, func(State) {
+	if often := first.Often(); !strings.Contains(often, "5 of 5 runs") {
+		t.Errorf("after the interrupt, the finding says: %s", often)
+	}
+	rejected := first.Rejected[0]
+	o.Show = func(State) {
+		if len(first.Rejected) > 1 && first.Rejected[0] == first.Rejected[1] {
+			t.Errorf("the hunt has tried %+v again", rejected)
+		}
 		if first.Examined {
 			stop()
+		}
+	}
+	o.Say = func(format string, args ...any) {
+		if strings.Contains(format, "comes back") {
+			t.Errorf("the hunt has counted again: "+format, args...)
 		}
 	}
 	if err := (&hunt{space: few(t), o: o, play: play}).run(ctx, state); err != nil {
@@ -285,40 +297,5 @@ client: {driver: etcd}
 	_, err := survey(Base{Path: "own.yaml", Text: []byte(text), Runtime: process.Runtime{}, Without: []string{"kil"}})
 	if err == nil || !strings.Contains(err.Error(), "kill") {
 		t.Errorf("--without kil: %v", err)
-	}
-}
-
-// What had not struck when a run ended is not a part of the scenario that shrinks.
-func TestStruck(t *testing.T) {
-	const text = `
-name: found
-cluster: {options: {snapshot-entries: 1}}
-workload: {duration: 1m}
-nemesis:
-  - at: 1s
-    sequence:
-      - partition: [leader, rest]
-        meanwhile: [{wait: 1s}, {kill: one, for: 1s}, {wait: 1s}, {pause: one, for: 1s}]
-      - {kill: leader, for: 1s}
-  - at: 2s
-    sequence: [{kill: leader, for: 1s}, {wait: 1s}]
-`
-	s, err := scenario.Parse("", []byte(text))
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir := history.RunDir(filepath.Join(t.TempDir(), "run"))
-	if r, err := play(t.Context(), s, string(dir), nil); err != nil || r.Verdict != checker.Invalid {
-		t.Fatalf("the run is %v: %v", r, err)
-	}
-	left, err := struck([]byte(text), dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if s, err = scenario.Parse("", left); err != nil {
-		t.Fatalf("%v\n%s", err, left)
-	}
-	if got, want := faults(s), []string{"partition", "kill"}; !slices.Equal(got, want) {
-		t.Errorf("the faults %v are left, want %v", got, want)
 	}
 }

@@ -52,6 +52,9 @@ func exists(path string) bool {
 // Often says how often the anomaly comes back.
 func (f *Finding) Often() string {
 	switch {
+	case !f.Examined && f.Failed > 0:
+		return fmt.Sprintf("It came back in %d of %d runs. The hunt has not finished the smallest scenario and its control.",
+			f.Failed, f.Of)
 	case !f.Examined:
 		return fmt.Sprintf("Found after %v, and not examined yet.", f.After.Round(time.Second))
 	case f.Failed == 0:

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"maps"
 	"math"
 	"os"
 	"path/filepath"
@@ -126,27 +125,25 @@ func (h *hunt) keep(dir string, f *Finding) error {
 // tries returns how many runs usually show an anomaly three times, if this share of them shows it.
 func tries(share float64) int { return int(min(12, math.Ceil(3/share))) }
 
-// attempt identifies a change while the rest of the scenario changes.
-type attempt struct {
-	what  string
-	nth   int
-	steps bool
+// Attempt identifies a change while the rest of the scenario changes.
+type Attempt struct {
+	What  string `json:"what"`            // "without kill: leader"
+	Nth   int    `json:"nth"`             // of the changes with these words
+	Steps bool   `json:"steps,omitempty"` // it changes which faults there are
 }
 
-// shrink makes the scenario of a finding smaller as long as it still finds the anomaly. share is
-// how many of its runs do so.
-func (h *hunt) shrink(ctx context.Context, now *small, f *Finding, share float64) (*small, error) {
-	rejected := make(map[attempt]bool)
+// shrink makes the scenario of a finding smaller as long as it still finds the anomaly.
+func (h *hunt) shrink(ctx context.Context, now *small, f *Finding) (*small, error) {
 	for shrunk := false; ctx.Err() == nil; {
-		next, err := h.smaller(ctx, now, f, share, rejected)
-		if err != nil || next == nil && !shrunk {
+		next, err := h.smaller(ctx, now, f)
+		if err != nil || ctx.Err() != nil || next == nil && !shrunk {
 			return now, err
 		}
 		if shrunk = next != nil; !shrunk { // a step that was needed before may not be needed now
-			maps.DeleteFunc(rejected, func(a attempt, _ bool) bool { return a.steps })
+			h.update(func() { f.Rejected = slices.DeleteFunc(f.Rejected, func(a Attempt) bool { return a.Steps }) })
 			continue
 		}
-		h.o.Say("  smaller: %s", next.what)
+		h.o.Say("  smaller: %s", next.What)
 		if now, err = compact(next.text); err != nil {
 			return nil, err
 		}
@@ -161,14 +158,11 @@ func (h *hunt) shrink(ctx context.Context, now *small, f *Finding, share float64
 // is not enough: the anomaly would become rarer with each lucky step.
 //
 // Settings of the user stay. Without `fsync: always`, a system loses writes for another reason.
-func (h *hunt) smaller(
-	ctx context.Context, now *small, f *Finding, share float64, rejected map[attempt]bool,
-) (*change, error) {
-	times := max(tries(share), min(h.o.Jobs, lastCheck))
-	enough := max(2, int(math.Round(0.7*share*float64(times))))
+func (h *hunt) smaller(ctx context.Context, now *small, f *Finding) (*change, error) {
+	times := max(tries(f.share()), min(h.o.Jobs, lastCheck))
+	enough := max(2, int(math.Round(0.7*f.share()*float64(times))))
 	for c := range changes(now, h.chooses) {
-		a := attempt{c.what, c.nth, c.steps}
-		if rejected[a] {
+		if slices.Contains(f.Rejected, c.Attempt) {
 			continue
 		}
 		t, err := h.repeat(ctx, c.s, f, enough, times)
@@ -178,7 +172,7 @@ func (h *hunt) smaller(
 		if t.found >= enough {
 			return &c, nil
 		}
-		rejected[a] = true
+		h.update(func() { f.Rejected = append(f.Rejected, c.Attempt) })
 	}
 	return nil, nil
 }

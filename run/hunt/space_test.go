@@ -1,6 +1,8 @@
 package hunt
 
 import (
+	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -94,8 +96,8 @@ nemesis: [{at: 1s, sequence: [{clock: {at: leader, rate: 0.5}, for: 1s}]}]
 	}
 	var got []string
 	for c := range changes(now, s.chooses) {
-		if strings.HasPrefix(c.what, "without cluster") {
-			got = append(got, c.what)
+		if strings.HasPrefix(c.What, "without cluster") {
+			got = append(got, c.What)
 		}
 	}
 	if want := []string{"without cluster.options.pre-vote"}; !slices.Equal(got, want) {
@@ -141,5 +143,33 @@ client: {driver: postgres, port: 5432}
 	_, err := survey(Base{Path: "shop.yaml", Text: []byte(text), Runtime: remote.Runtime{}})
 	if err == nil || !strings.Contains(err.Error(), "cluster.kubernetes.manifests") {
 		t.Errorf("the error is %v, want one that names manifests", err)
+	}
+}
+
+// Two leaders in a row are cut off, and the first one returns while the second is still away. A
+// flat hunt has no fault inside another one.
+func TestDraw_Succession(t *testing.T) {
+	cut := `(partition: \[leader, rest\]|one-way: \{from: leader, to: rest\}), name: `
+	succession := regexp.MustCompile(cut + `(\w1), meanwhile: \[\{until: leader changed[^[]*` + cut +
+		`\w2, meanwhile: \[\{end: \w1\}`)
+	s := surveyed(t, store)
+	calm, err := s.parse(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	count := func(in *regexp.Regexp) (runs int) {
+		for n := range uint64(200) {
+			if in.MatchString(s.schedule(rand.New(rand.NewPCG(1, n)), calm, s.kinds)) {
+				runs++
+			}
+		}
+		return runs
+	}
+	if runs := count(succession); runs < 20 {
+		t.Errorf("%d of 200 runs cut off two leaders in a row, want at least 20", runs)
+	}
+	s.base.Flat = true
+	if runs := count(regexp.MustCompile("meanwhile")); runs > 0 {
+		t.Errorf("%d of 200 flat runs have a fault inside another one", runs)
 	}
 }

@@ -41,14 +41,20 @@ type Finding struct {
 	Runs      []int    `json:"runs"`    // that found it, the first of them first
 	// After is the time of the hunt at which the first of them found it.
 	After time.Duration `json:"after"`
-	// Examined is false until the hunt knows how often it comes back.
+	// Examined is false until the hunt has the smallest scenario, or knows that there is none.
 	Examined bool `json:"examined"`
 	// Failed of Of runs of the smallest scenario found it. Failed is 0 if it was seen only once.
+	// While it shrinks, they count the runs of the first scenario.
 	Failed int `json:"failed"`
 	Of     int `json:"of"`
 	// Control is the change after which all runs are valid; empty: none is known.
 	Control string `json:"control,omitempty"`
+	// Rejected are the changes after which the anomaly did not come back, while it shrinks.
+	Rejected []Attempt `json:"rejected,omitempty"`
 }
+
+// share is the part of the repetitions that found the anomaly.
+func (f *Finding) share() float64 { return float64(f.Failed) / float64(f.Of) }
 
 // format is the version of the state file.
 const format = 1

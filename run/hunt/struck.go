@@ -7,19 +7,21 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"schism/history"
+	"schism/nemesis"
 	"schism/scenario"
 )
 
 // struck returns the scenario of a run without the faults that had not struck when the run ended.
-// They cannot be a cause of what it found.
-func struck(text []byte, dir history.RunDir) ([]byte, error) {
+// They cannot be a cause of what it found. With byName, faults of `one` name the node that they
+// struck.
+func struck(text []byte, dir history.RunDir, byName bool) ([]byte, error) {
 	h, err := history.Load(dir.History())
 	if err != nil {
 		return nil, err
 	}
-	places := make(map[string]bool)
+	places := make(map[string]history.Fault)
 	for _, f := range h.Struck() {
-		places[f.Resolved().Step] = true
+		places[f.Resolved().Step] = f.Resolved()
 	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal(text, &doc); err != nil {
@@ -42,11 +44,14 @@ func struck(text []byte, dir history.RunDir) ([]byte, error) {
 						hollow(step)
 					}
 				}
-				fault := hasFault(step)
-				if fault && places[place] {
-					left++
+				fault, ok := places[place]
+				if !ok || !hasFault(step) {
+					return hasFault(step)
 				}
-				return fault && !places[place]
+				if left++; byName {
+					nameOne(step.Content[1], fault.Targets[string(nemesis.One)], h.Header.Nodes)
+				}
+				return false
 			})
 		}
 		if steps := field(entry, "sequence"); steps != nil {
@@ -57,4 +62,16 @@ func struck(text []byte, dir history.RunDir) ([]byte, error) {
 		withoutFaults(doc.Content[0])
 	}
 	return scenario.Layout(&doc)
+}
+
+// nameOne replaces the selector `one` in a fault by the node that it chose. Else another node is
+// struck when the scenario loses a step or its seed, and the shrinking keeps a second fault only as
+// a second chance. The nodes that a smaller cluster lacks get no name.
+func nameOne(fault *yaml.Node, chosen, nodes []string) {
+	if fault.Value == string(nemesis.One) && len(chosen) == 1 && slices.Index(nodes, chosen[0]) < fewestNodes {
+		fault.SetString(chosen[0])
+	}
+	for _, part := range fault.Content {
+		nameOne(part, chosen, nodes)
+	}
 }
