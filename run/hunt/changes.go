@@ -252,8 +252,13 @@ func shorterRun(s *scenario.Scenario, doc *yaml.Node) []edit {
 // fewestNodes is the size of the smallest cluster that survives the loss of a node.
 const fewestNodes = 3
 
-// smallerValues returns changes to fewer nodes, clients and keys.
+// smallerValues returns changes to fewer nodes, clients and keys. Each node keeps a client that
+// writes. Else a run tests nothing when a node without one leads, and no control is always valid.
 func smallerValues(s *scenario.Scenario, doc *yaml.Node) []edit {
+	clients := len(s.Nodes())
+	if s.Workload.Watchers {
+		clients *= 2
+	}
 	var edits []edit
 	for _, v := range []struct {
 		section, name string
@@ -261,7 +266,7 @@ func smallerValues(s *scenario.Scenario, doc *yaml.Node) []edit {
 		values        []int
 	}{
 		{"cluster", "nodes", s.Cluster.Nodes, []int{fewestNodes}},
-		{"workload", "clients", s.Workload.Clients, []int{2, 6, 20}},
+		{"workload", "clients", s.Workload.Clients, []int{clients, 3 * clients}},
 		{"workload", "keys", s.Workload.Keys, []int{1}},
 	} {
 		for _, value := range v.values {

@@ -43,7 +43,7 @@ const (
 func (w *writer) episode() string {
 	e := &episode{writer: w, victims: w.selector(), letter: 'a' + rune(w.episodes)}
 	w.episodes++
-	if w.elects && w.leads && !w.base.Flat && w.chance(13) {
+	if w.elects && !w.base.Flat && w.chance(13) {
 		if step, ok := e.succession(); ok {
 			return step
 		}

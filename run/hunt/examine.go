@@ -103,12 +103,13 @@ func (h *hunt) conclude(ctx context.Context, f *Finding, now *small) error {
 	if err := h.write(f, now, t); err != nil {
 		return err
 	}
+	h.update(func() { f.Failed, f.Of = t.found, t.runs })
 	h.o.Say("%s: %d of %d runs of %s find it", f.Name, t.found, t.runs, h.file(f))
 	what, err := h.control(ctx, now, f, controlRuns(t.share()))
 	if err != nil || ctx.Err() != nil {
 		return err
 	}
-	h.update(func() { f.Examined, f.Failed, f.Of, f.Control, f.Rejected = true, t.found, t.runs, what, nil })
+	h.update(func() { f.Examined, f.Control, f.Rejected = true, what, nil })
 	return nil
 }
 

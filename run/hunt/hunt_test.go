@@ -117,8 +117,8 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 	if n := len(small.Nemesis.Faults(time.Minute)); n != 2 {
 		t.Errorf("the smallest scenario has %d faults, want 2", n)
 	}
-	if small.Cluster.Nodes != 3 || small.Workload.Keys != 1 || small.Workload.Clients != 2 {
-		t.Errorf("%d nodes, %d keys, %d clients, want 3, 1 and 2", small.Cluster.Nodes, small.Workload.Keys,
+	if small.Cluster.Nodes != 3 || small.Workload.Keys != 1 || small.Workload.Clients != 3 {
+		t.Errorf("%d nodes, %d keys, %d clients, want 3, 1 and 3", small.Cluster.Nodes, small.Workload.Keys,
 			small.Workload.Clients)
 	}
 	control, err := scenario.Load(o.Dir + "/lost-write-1-control.yaml")

@@ -40,7 +40,7 @@ func (s *space) schedule(random *rand.Rand, of *scenario.Scenario, kinds []nemes
 	w.beat = pick(random, []time.Duration{300 * time.Millisecond, time.Second, 2 * time.Second})
 	if system, ok := of.Cluster.Options.(systems.Elector); ok {
 		w.beat = min(max(system.LeastElectionTimeout(), 150*time.Millisecond), 5*time.Second)
-		w.elects = len(of.Nodes()) > 2
+		w.elects = s.leads && len(of.Nodes()) >= fewestNodes
 	}
 	for _, crash := range []string{"power-loss", "kill"} {
 		if slices.ContainsFunc(kinds, func(k nemesis.Kind) bool { return k.Name == crash }) && w.chance(w.crashShare()) {

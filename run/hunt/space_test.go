@@ -105,6 +105,23 @@ nemesis: [{at: 1s, sequence: [{clock: {at: leader, rate: 0.5}, for: 1s}]}]
 	}
 }
 
+// Each node keeps a client that writes, because any of them may lead.
+func TestChanges_Clients(t *testing.T) {
+	for watchers, want := range map[string]int{"false": 5, "true": 10} {
+		now, err := compact([]byte("name: found\ncluster: {nodes: 5}\nworkload: {clients: 60, watchers: " + watchers + "}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		fewest := now.s.Workload.Clients
+		for c := range changes(now, func(string) bool { return false }) {
+			fewest = min(fewest, c.s.Workload.Clients)
+		}
+		if fewest != want {
+			t.Errorf("watchers: %s shrinks to %d clients, want %d", watchers, fewest, want)
+		}
+	}
+}
+
 // A slow system has time for one episode in a run, but some of its runs must have many crashes.
 func TestDraw_Crashes(t *testing.T) {
 	for _, without := range [][]string{nil, {"kill"}} {
