@@ -21,10 +21,12 @@ var imports = []struct {
 	may []string
 }{
 	{"schism/clock", []string{}},
+	{"schism/internal/testenv", []string{}},
 	{"schism/history/...", []string{"schism/history"}},
 	{"schism/configs/...", []string{}},
 	{"schism/cluster", []string{}},
 	{"schism/cluster/templates", []string{"schism/cluster", "schism/configs/strictyaml"}},
+	{"schism/cluster/clustertest", []string{"schism/cluster/...", "schism/internal/testenv"}},
 	{"schism/cluster/...", []string{"schism/cluster/..."}},
 	{"schism/docker/...", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/wallclock",
 		"schism/docker/..."}},
@@ -55,7 +57,7 @@ var imports = []struct {
 		"schism/docker", "schism/kubernetes/...",
 		"schism/history", "schism/nemesis", "schism/workload",
 	}},
-	{"schism/run/runtest", []string{"schism/cluster/clustertest", "schism/docker"}},
+	{"schism/run/runtest", []string{"schism/cluster/clustertest", "schism/docker", "schism/internal/testenv"}},
 	{"schism/run", []string{
 		"schism/clients", "schism/clients/exec", // client programs stay on this machine
 		"schism/scenario", "schism/systems", "schism/checker/...", "schism/clock", "schism/cluster",
@@ -185,9 +187,7 @@ func TestFolders(t *testing.T) {
 		t.Fatal(err)
 	}
 	known := []string{"checker", "clients", "clock", "cluster", "cmd", "configs", "docker", "docs", "history",
-		"kubernetes", "nemesis",
-		"run",
-		"scenario", "store", "systems", "targetnode", "workload"}
+		"internal", "kubernetes", "nemesis", "run", "scenario", "store", "systems", "targetnode", "workload"}
 	for _, e := range entries {
 		if e.IsDir() && !strings.HasPrefix(e.Name(), ".") && !slices.Contains(known, e.Name()) {
 			t.Errorf("%s is no room of this house: known are %v", e.Name(), known)
