@@ -53,7 +53,7 @@ func Anomalies() []AnomalyKind {
 			Contradicts: MissingValue,
 			ForbiddenBy: EveryLevel,
 			More: `The write was acknowledged, but later reads, or the states of the nodes at the end, show an older value. Or
-an element of a queue was never dequeued, yet the queue is empty. Or a list went on without an element that a
+an element of a queue was never dequeued, yet the queue is empty. Or a list kept growing without an element that a
 transaction had appended. Typical causes: the system acknowledges a write before
 a majority has it on disk, a restart truncates the log, or a node without all committed entries wins an election.`,
 			Example: Example{Model: "append", Events: `
@@ -74,7 +74,7 @@ a majority has it on disk, a restart truncates the log, or a node without all co
 			Contradicts: Nothing,
 			ForbiddenBy: EveryLevel,
 			More: `An element is in a list more often than it was appended. Typical cause: a client or a proxy retries after
-a lost answer, and the system takes the retry for a new operation. Sessions prevent it: each operation carries a client
+a lost answer, and the system treats the retry as a new operation. Sessions prevent it: each operation carries a client
 number and a sequence number, and the state machine drops duplicates.`,
 			Example: Example{Model: "append", Events: `
 1 append x 1
@@ -219,7 +219,7 @@ key again later.`,
 			Contradicts: MissedAppend,
 			ForbiddenBy: EveryLevel,
 			More: `It did not see its own write, or saw it too early, or read one key twice with different results and no write
-of its own in between. The last case is allowed by levels weaker than snapshot isolation.`,
+of its own in between. Levels weaker than snapshot isolation allow the last case.`,
 			Example: Example{Model: "rw-register", Events: `
 1 txn - [["w","x",1],["r","x",null]]
 1 ok [["w","x",1],["r","x",null]]
@@ -227,11 +227,11 @@ of its own in between. The last case is allowed by levels weaker than snapshot i
 		},
 		{
 			Name: NegativeBalance, Title: "Negative balance",
-			About:       "a read of a bank shows an account with less than nothing",
+			About:       "a read of a bank shows an account with a balance below zero",
 			Conclusion:  "The account was overdrawn.",
 			Contradicts: Nothing,
 			More: `Each transfer checks that there is enough money, so no account can be overdrawn. Typical cause: two transfers
-saw the same balance, and each took from it. schism check --negative-balances allows it.`,
+saw the same balance, and each withdrew from it. schism check --negative-balances allows it.`,
 			Example: Example{Model: "bank", Events: `
 1 read x
 1 ok {"0":14,"1":-4}
@@ -276,7 +276,7 @@ transactions in different orders.`,
 			Contradicts: MissedAppend,
 			ForbiddenBy: ReadCommitted,
 			More: `Each transaction of the cycle must come after the one before it, which no order can satisfy. If the
-cycle also needs the order of a client or of real time, only the levels that promise this order forbid it.`,
+cycle also needs session order or real-time order, only the levels that promise this order forbid it.`,
 			Example: Example{Model: "list-append", Events: `
 1 txn - [["append","x",1],["r","y",null]]
 2 txn - [["append","y",1],["r","x",null]]
@@ -289,9 +289,9 @@ cycle also needs the order of a client or of real time, only the levels that pro
 			About:       "a transaction saw an effect, but not a write that came before it",
 			Contradicts: MissedAppend,
 			ForbiddenBy: CausalConsistency,
-			More: `Under causal consistency, a transaction sees all that the transactions saw which it depends on: the earlier
-ones of its client, and those whose writes it read. Typical cause: a client moved to a replica that had the answer to a
-question, but not the question. Stronger levels report this as G-single, or as another cycle.`,
+			More: `Under causal consistency, a transaction sees everything that its dependencies saw. These are the earlier
+transactions of its client, and those whose writes it read. Typical cause: a client moved to a replica that had the
+answer to a question, but not the question. Stronger levels report this as G-single, or as another cycle.`,
 			Example: Example{Model: "rw-register", Isolation: "causal-consistency", Events: `
 1 txn - [["w","x",1]]
 1 ok
@@ -307,7 +307,7 @@ question, but not the question. Stronger levels report this as G-single, or as a
 			Contradicts: MissedAppend,
 			ForbiddenBy: SnapshotIsolation,
 			More: `Also called read skew: the transaction read one key from before another transaction's write, and another key
-from after it. If the cycle needs the order of real time, this is a stale read: the write was acknowledged before the
+from after it. If the cycle needs real-time order, this is a stale read: the write was acknowledged before the
 reader began.`,
 			Example: Example{Model: "rw-register", Events: `
 1 txn - [["w","x",1],["w","y",1]]
@@ -431,7 +431,7 @@ used when no more specific anomaly fits.`,
 		},
 		{
 			Name: MalformedAnswer, Title: "Malformed answer",
-			About:       "an answer arrived completely, but makes no sense to the client",
+			About:       "an answer arrived in full, but the client cannot understand it",
 			Heading:     "An answer made no sense",
 			Conclusion:  "The answer cannot be understood.",
 			Contradicts: Nothing,
@@ -445,9 +445,9 @@ Typical causes: a buffer that is too small or shared by two requests, or a value
 			Heading:     "A node crashed",
 			Conclusion:  "Nothing had ordered the node to exit.",
 			Contradicts: Nothing,
-			More: `The process of a node ended, although no fault had ordered it. Its last words are in the message, and its
-log in the run directory. If a fault of its disk or clock, a signal from outside, or a machine without memory or disk
-space may be the cause, the verdict is unknown instead. A scenario allows exits with expect: {exits: [n1]}.`,
+			More: `The process of a node exited, although no fault ended it. The message has its last log lines, and the run
+directory has its whole log. The verdict is unknown instead if the cause may be a disk or clock fault, an outside
+signal, or a host that ran out of memory or disk space. A scenario allows exits with expect: {exits: [n1]}.`,
 		},
 		{
 			Name: StuckFollower, Title: "Stuck follower",
@@ -460,7 +460,7 @@ verdict is unknown instead.`,
 		},
 		{
 			Name: Unavailable, Title: "Unavailable",
-			About:       "no operation succeeded for longer than the scenario allows",
+			About:       "the time without a successful operation exceeded the scenario's limit",
 			Heading:     "Unavailable for too long",
 			Conclusion:  "From here on no client was served for longer than the scenario allows.",
 			Contradicts: Nothing,

@@ -45,11 +45,11 @@ type SelectorKind struct {
 func Selectors() []SelectorKind {
 	return []SelectorKind{
 		{Leader, "the node that reports itself as leader, with the highest term"},
-		{FormerLeader, "the last other node that led before the current leader"},
+		{FormerLeader, "the most recent leader other than the current one"},
 		{RegionLeader, "the node that reports that it holds the region lease, with the highest epoch"},
 		{Followers, "all nodes but the leader"},
 		{One, "a random node"},
-		{Minority, "random nodes, as many as possible while the rest is a majority"},
+		{Minority, "random nodes, the largest minority"},
 		{Majority, "random nodes, the smallest majority"},
 		{All, "every node"},
 		{Rest, "all nodes that no other selector of the fault picked"},

@@ -47,7 +47,7 @@ var table = []SystemKind{
 		Driver: func() clients.Driver { return natsclient.New() },
 	},
 	{
-		Name: "postgres", About: "PostgreSQL with streaming standbys, which the schedule promotes",
+		Name: "postgres", About: "PostgreSQL with streaming standbys, which the schedule can promote",
 		New:    func() systems.System { return postgres.New() },
 		Driver: func() clients.Driver { return postgresclient.New() },
 	},
@@ -57,7 +57,7 @@ var table = []SystemKind{
 		Driver: func() clients.Driver { return raftclient.New() },
 	},
 	{
-		Name: "redis", About: "Redis with Sentinel, which makes a replica the master if the old one is gone",
+		Name: "redis", About: "Redis with Sentinel, which promotes a replica if the master fails",
 		New:    func() systems.System { return redis.New() },
 		Driver: func() clients.Driver { return redisclient.New() },
 	},

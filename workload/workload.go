@@ -162,7 +162,7 @@ func Kinds() []Kind {
 			Mix:   map[string]int{history.Read: 5, history.Write: 4, history.CAS: 1}, New: NewRegister, Look: readKey},
 		{Name: "set", About: "add unique elements to sets, and read whole sets", Model: history.ModelSet,
 			Mix: map[string]int{history.Read: 1, history.Append: 1}, New: NewAppend, Look: readKey, Twice: true},
-		{Name: "single-appends", About: "transactions that append to one list, beside transactions that read up to four",
+		{Name: "single-appends", About: "transactions that append to one list, and others that read up to four lists",
 			Model: history.ModelListAppend,
 			Mix:   map[string]int{history.Txn: 1}, New: NewSingleAppends, Look: readRegister},
 	}

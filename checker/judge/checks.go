@@ -53,10 +53,10 @@ func Checks() []CheckKind {
 			Name: Linearizable, About: "each operation took effect at one moment between its call and its answer",
 			New: byModel, Models: modelsOf(Linearizable), Live: true,
 		}, {
-			Name: Isolation, About: "transactions keep the isolation level of the scenario",
+			Name: Isolation, About: "transactions satisfy the isolation level of the scenario",
 			New: byModel, Models: modelsOf(Isolation), Live: true,
 		}, {
-			Name: Delivery, About: "every acknowledged message comes out at least once, and none that no client sent",
+			Name: Delivery, About: "every acknowledged message is delivered at least once, and only sent ones are",
 			New: byModel, Models: modelsOf(Delivery), // a missing message may still come out, so it is not Live
 		}, {
 			Name: "final-reads", About: "at the end all nodes have the same state, and no acknowledged write is lost",

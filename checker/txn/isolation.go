@@ -84,8 +84,8 @@ var forbiddenBy = sync.OnceValue(func() map[string]checker.Strength {
 func Isolations() []Level {
 	return []Level{
 		{ReadUncommitted, "writes of two transactions do not interleave", NoOrder, checker.EveryLevel},
-		{ReadCommitted, "and reads return only committed, final values", NoOrder, checker.ReadCommitted},
-		{CausalConsistency, "and who sees an effect also sees its cause", SessionOrder,
+		{ReadCommitted, "read-uncommitted, and reads return only committed, final values", NoOrder, checker.ReadCommitted},
+		{CausalConsistency, "read-committed, and a transaction that sees an effect also sees its cause", SessionOrder,
 			checker.CausalConsistency},
 		{RepeatableRead, "read-committed, and what a transaction read does not change until it ends", NoOrder,
 			checker.Serializable},
@@ -94,9 +94,9 @@ func Isolations() []Level {
 		{Serializable, "as if transactions ran one after the other", NoOrder, checker.Serializable},
 		{StrongSessionSnapshot, "snapshot isolation, and each client's snapshots contain its earlier transactions",
 			SessionOrder, checker.SnapshotIsolation},
-		{StrongSessionSerializable, "serializable, in an order that preserves each client's own", SessionOrder,
+		{StrongSessionSerializable, "serializable, in an order that preserves each client's session", SessionOrder,
 			checker.Serializable},
-		{StrongSnapshot, "snapshot isolation, and a snapshot contains all that was acknowledged before", RealTime,
+		{StrongSnapshot, "snapshot isolation, and a snapshot contains everything acknowledged before it", RealTime,
 			checker.SnapshotIsolation},
 		{StrictSerializable, "serializable, in an order that preserves real time", RealTime, checker.Serializable},
 	}

@@ -11,7 +11,7 @@ import (
 func agentCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "agent",
-		Short:  "Apply faults to a node from inside its container; schism run starts it",
+		Short:  "Apply faults to a node from inside its container (started by schism run)",
 		Hidden: true, // only schism run starts it
 		Args:   cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

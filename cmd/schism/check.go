@@ -121,7 +121,7 @@ func runDir(path string) (history.RunDir, error) {
 func reportCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "report DIR",
-		Short: "Write the report.html of a run again, from the files in DIR",
+		Short: "Regenerate the report.html of a run from the files in DIR",
 		Args:  cobra.ExactArgs(1),
 		RunE: prompt(func(cmd *cobra.Command, args []string) error {
 			dir, err := runDir(args[0])

@@ -16,16 +16,16 @@ import (
 type bareHistory struct{ judge.Options }
 
 func (b *bareHistory) flags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&b.Model, "model", "", "what the system stores, see Models")
+	cmd.Flags().StringVar(&b.Model, "model", "", "the data type that the system stores; see Models")
 	cmd.Flags().StringVar(&b.Isolation, "isolation", "",
-		"the isolation level that transactions must keep (default: the strictest)")
+		"the isolation level that transactions must satisfy (default: the strictest)")
 	cmd.Flags().StringSliceVar(&b.Checks, "checks", nil,
 		"the checks to run: "+strings.Join(judge.BareCheckNames(),
-			", ")+" (default: one of the first two, depending on the model)")
+			", ")+" (default: the main check of the model)")
 	cmd.Flags().StringVar(&b.Format, "format", "", "the format of FILE (default: detected)")
 	cmd.Flags().StringVar(&b.Initial, "initial", "",
 		"the values before the first operation: 0 for every key, or x=0,y=0 (default: nil)")
-	cmd.Flags().BoolVar(&b.Overdraft, "negative-balances", false, "the accounts of a bank may be overdrawn")
+	cmd.Flags().BoolVar(&b.Overdraft, "negative-balances", false, "allow bank accounts to be overdrawn")
 	completeWith(cmd, "model", modelChoices)
 	completeWith(cmd, "isolation", isolationChoices)
 	completeWith(cmd, "checks", judge.BareCheckNames)

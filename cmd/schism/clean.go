@@ -28,7 +28,7 @@ each run that is not removed, the reason is printed.
 are only a cache: the next run builds them again.
 
 Runs on Kubernetes are removed only with --runtime kubernetes --context NAME. Runs that
-were not fetched yet stay, unless --run names one.`,
+have not been fetched are kept, unless --run names one.`,
 		Example: "  schism clean --run 20261124t091402-1a2b3c",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -52,8 +52,8 @@ were not fetched yet stay, unless --run names one.`,
 		},
 	}
 	cmd.Flags().StringVar(&id, "run", "", "clean up only after this run; its id is in the names of its containers")
-	cmd.Flags().StringVar(&runtime, "runtime", "", "kubernetes: clean up in the cluster that --context names, not here")
-	cmd.Flags().StringVar(&place, "context", "", "with --runtime kubernetes, the context of kubectl")
+	cmd.Flags().StringVar(&runtime, "runtime", "", "kubernetes: clean up the cluster of --context, not this machine")
+	cmd.Flags().StringVar(&place, "context", "", "with --runtime kubernetes, the kubectl context")
 	cmd.Flags().BoolVar(&images, "images", false, "also remove the images that runs built")
 	return cmd
 }

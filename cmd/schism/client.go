@@ -34,14 +34,14 @@ func clientCheckCommand() *cobra.Command {
 	var timeout time.Duration
 	cmd := &cobra.Command{
 		Use:   `check {SCENARIO | "COMMAND" --addr HOST:PORT}`,
-		Short: "Send a client program each kind of operation, and say what is wrong with its answers",
-		Long: `Start a client program as a run does, and send it each kind of operation that the workload
-has, also the first ones to a new key. Each request and each answer is printed, and below it
-what is wrong.
+		Short: "Send each kind of operation to a client program and check its answers",
+		Long: `Start a client program as a run does, and send it each kind of operation in the workload,
+including the first operations on a new key. Each request and answer is printed, followed by
+any problem with it.
 
-From a scenario, its cluster is started for that, without faults, and removed at the end. Or
-name a command, and with --addr a node that you started yourself. It gets a few new keys, or
-messages in the queue x.
+Given a scenario, schism starts its cluster without faults and removes it afterwards. Or give
+the program's command, and with --addr a node that you started yourself. The check writes a
+few new keys there, or messages to the queue x.
 
 Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes the protocol.`,
 		Example: `  schism client check db.yaml
@@ -73,7 +73,7 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 	}
 	cmd.Flags().StringVar(&name, "workload", "register", "the workload whose operations are sent")
 	cmd.Flags().StringVar(&address, "addr", "", "host:port of a node that serves clients")
-	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "for the answer to one operation")
+	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "how long to wait for each answer")
 	completeWith(cmd, "workload", workload.Names)
 	return cmd
 }

@@ -10,10 +10,10 @@ func fetchCommand() *cobra.Command {
 	var place, out string
 	cmd := &cobra.Command{
 		Use:   "fetch RUN",
-		Short: "Bring the result of a run from a Kubernetes cluster",
-		Long: `A run on Kubernetes goes on if "schism run" is killed, or loses its network. This
-command shows what the run prints, waits for its end, brings its directory here, and
-removes the run from the cluster. The cluster keeps it for 24 hours.
+		Short: "Download the result of a run from a Kubernetes cluster",
+		Long: `A run on Kubernetes continues if "schism run" is killed or loses its connection. This
+command shows the run's output, waits until it ends, downloads its directory, and
+removes the run from the cluster. The cluster keeps a run for 24 hours.
 
 "schism run" prints the id of the run at the start.`,
 		Example: "  schism fetch 20261224t091402-1a2b3c --context staging",
@@ -28,7 +28,7 @@ removes the run from the cluster. The cluster keeps it for 24 hours.
 			return conclude(cmd, outcome)
 		},
 	}
-	cmd.Flags().StringVar(&place, "context", "", "the context of kubectl that names the cluster")
+	cmd.Flags().StringVar(&place, "context", "", "the kubectl context of the cluster")
 	cmd.Flags().StringVar(&out, "out", "", "directory for the run, new or empty (default: store/fetched/RUN)")
 	return cmd
 }

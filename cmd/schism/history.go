@@ -21,7 +21,7 @@ func historyCommand() *cobra.Command {
 		Use:   "history DIR|FILE",
 		Short: "Print the operations and faults of a run as readable text",
 		Long: `Print what happened in a run, one line per event, sorted by start time: operations
-with their arguments, results and latencies, faults, and which nodes led or were down.
+with their arguments, results and latencies, faults, and which nodes were leader or down.
 FILE is a history in schism's own format.`,
 		Example: "  schism history store/stale-read-local/latest --key x --from 4s --to 5s",
 		Args:    cobra.ExactArgs(1),
@@ -46,8 +46,8 @@ FILE is a history in schism's own format.`,
 	flags.StringVar(&f.node, "node", "", "only operations sent to this node")
 	flags.Int64Var(&f.client, "client", -1, "only operations of this client")
 	flags.DurationVar(&f.from, "from", 0,
-		"leave out what ended before this time, counted from the start of the run: 14s")
-	flags.DurationVar(&f.to, "to", 0, "leave out what began after this time (default: the end)")
+		"omit events that ended before this time, counted from the start of the run: 14s")
+	flags.DurationVar(&f.to, "to", 0, "omit events that began after this time (default: the end)")
 	return cmd
 }
 

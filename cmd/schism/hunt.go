@@ -34,12 +34,12 @@ func huntCommand() *cobra.Command {
 		Use:   "hunt SCENARIO",
 		Short: "Search for faults that break a system, and print the smallest scenario",
 		Long: `Search for the faults that break a system. The scenario names the system and its client.
-A hunt runs it again and again, each time with other random faults, many of them inside
-each other, and with other settings. What the scenario says stays as it is, except for
-its faults and its expectations. List values of the system's own settings below vary.
+A hunt runs it repeatedly with different random faults, many of them nested, and different
+settings. It keeps everything that the scenario sets, except for faults and expectations.
+To try several values for a setting of the system, list them under vary.
 
-If a run finds an anomaly, the hunt repeats it and makes it smaller, as long as it comes
-back. The result is a scenario for "schism run", and one without the cause that is valid.`,
+If a run finds an anomaly, the hunt reproduces it and shrinks the failing scenario. The
+result is a small scenario for "schism run", and a control: the same without the cause.`,
 		Example: `  schism hunt db.yaml --for 30m
   schism hunt --resume store/hunt-db/2026-01-31T10-15-00`,
 		Args:              cobra.MaximumNArgs(1),
@@ -51,19 +51,19 @@ back. The result is a scenario for "schism run", and one without the cause that 
 	flags.StringVar(&f.state.Runtime, "runtime", "",
 		"where the nodes run: auto, docker, process or kubernetes (default: from the scenario)")
 	flags.StringVar(&f.state.Context, "context", "",
-		"the context of kubectl that names the Kubernetes cluster (default: from the scenario)")
+		"the kubectl context of the Kubernetes cluster (default: from the scenario)")
 	flags.StringVar(&f.store, "store", "store", "the directory for hunts; each one gets a subdirectory")
 	flags.Uint64Var(&f.state.Seed, "seed", 0, "random seed for all runs (default: random)")
 	flags.StringArrayVar(&f.state.Set, "set", nil,
 		"override a value in the scenario: --set workload.name=append; can be repeated")
 	flags.StringVar(&f.state.Variant, "variant", "", "the variant of the scenario, if it has variants")
-	flags.StringSliceVar(&f.state.Without, "without", nil, "faults that the hunt leaves out: power-loss,clock")
+	flags.StringSliceVar(&f.state.Without, "without", nil, "faults to exclude: power-loss,clock")
 	flags.IntVar(&f.options.Jobs, "jobs", 0,
-		"how many scenarios run at the same time (default: as many as the processors carry)")
+		"how many scenarios run at the same time (default: 2 per CPU with child processes, else 1 per CPU)")
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,
-		"end at the first anomaly; with --resume, the hunt makes it smaller")
-	flags.StringVar(&f.maxDisk, "max-disk", "2GB", "how much the directory of the hunt may hold")
-	flags.StringVar(&f.resume, "resume", "", "the directory of a hunt that was interrupted")
+		"stop at the first anomaly; a later --resume shrinks its scenario")
+	flags.StringVar(&f.maxDisk, "max-disk", "2GB", "maximum size of the hunt's directory")
+	flags.StringVar(&f.resume, "resume", "", "continue the interrupted hunt in this directory")
 	completeWith(cmd, "runtime", runtimeChoices)
 	return cmd
 }

@@ -32,14 +32,14 @@ func initCommand() *cobra.Command {
 		Use:   "init {[COMPOSE.yml] | --image IMAGE | --system SYSTEM | --example NAME}",
 		Short: "Write a scenario and a client program for your own database",
 		Long: `Write a commented scenario, with a partition and a kill. If schism has no driver for the
-system, also write client.py, a client program that you adapt. --client writes one in any case,
-and chooses its language. Nothing is started.
+system, also write client.py, a client program that you adapt. --client always writes one,
+in the given language. Nothing is started.
 
-From a compose file, by default that of the current folder, the services that keep running and
-hold data become the nodes. The others run beside them. schism recognizes many databases and
-brokers by their images and commands. Where it has to guess, the scenario says so.
+Given a compose file (default: the one in the current folder), the long-running services that
+hold data become the nodes. The other services run too, but get no faults. schism recognizes
+many databases and brokers by their images and commands, and marks its guesses with CHANGE.
 
-Existing files stay as they are, unless you add --force.`,
+Existing files are kept unless you add --force.`,
 		Example: `  schism init docker-compose.yml
   schism init docker-compose.yml --client java
   schism init --image nats:2.12.1
@@ -106,8 +106,8 @@ Existing files stay as they are, unless you add --force.`,
 		},
 	}
 	cmd.Flags().StringVar(&s.Image, "image", "", "a container image of your database")
-	cmd.Flags().StringVar(&s.System, "system", "", "a system that schism knows: "+strings.Join(systemChoices(), ", "))
-	cmd.Flags().StringVar(&example, "example", "", "a scenario that comes with schism: see \"schism list scenarios\"")
+	cmd.Flags().StringVar(&s.System, "system", "", "a built-in system: "+strings.Join(systemChoices(), ", "))
+	cmd.Flags().StringVar(&example, "example", "", "a bundled scenario: see \"schism list scenarios\"")
 	cmd.Flags().StringVar(&client, "client", "", "write a client program in "+strings.Join(languageNames(), ", "))
 	cmd.Flags().StringVar(&dir, "out", ".", "the folder for the files")
 	cmd.Flags().BoolVar(&force, "force", false, "replace existing files")

@@ -43,7 +43,7 @@ has a number. Start the new node with --join NUMBER and the same --peers as the 
 	flags.StringVar(&c.ListenControl, "listen-control", "",
 		"host:port of the control port, where tests inject faults; anyone who can reach it can crash the node")
 	flags.StringVar(&c.Reads, "reads", c.Reads,
-		"how reads stay linearizable: read-index, lease, or local (they do not)")
+		"how the leader serves reads: read-index, lease, or local (not linearizable)")
 	flags.DurationVar(&c.ElectionTimeout, "election-timeout", c.ElectionTimeout,
 		"minimum election timeout; each one is random, up to twice this")
 	flags.BoolVar(&c.PreVote, "pre-vote", c.PreVote,

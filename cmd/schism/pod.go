@@ -15,7 +15,7 @@ import (
 func podCommand() *cobra.Command {
 	pod := &cobra.Command{
 		Use:    "pod",
-		Short:  "Work in a pod of schism; the kubernetes runtime starts it",
+		Short:  "Run inside one of schism's pods (started by the kubernetes runtime)",
 		Hidden: true,
 	}
 	pod.AddCommand(&cobra.Command{

@@ -28,7 +28,7 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.options.Runtime, "runtime", "",
 		"where the nodes run: auto, docker, process or kubernetes (default: from the scenario)")
 	flags.StringVar(&f.options.Context, "context", "",
-		"the context of kubectl that names the Kubernetes cluster (default: from the scenario)")
+		"the kubectl context of the Kubernetes cluster (default: from the scenario)")
 	flags.StringVar(&f.options.Store, "store", "store", "the directory for all runs; each run gets a subdirectory")
 	flags.Uint64Var(&f.options.Seed, "seed", 0,
 		"random seed for operations and faults (default: from the scenario, else random)")
@@ -43,22 +43,22 @@ func runCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run SCENARIO",
 		Short: "Run a scenario and check the result",
-		Long: `Run a scenario: a file, or one that comes with schism, by its name. "schism list
-scenarios" shows them. A run starts the cluster and the clients, injects the faults,
-checks the history and writes a report. Progress goes to standard error: a live view
-on a terminal, otherwise one line per second. The verdict goes to standard output.
+		Long: `Run a scenario: a file, or the name of a bundled scenario, as "schism list scenarios"
+shows them. A run starts the cluster and the clients, injects the faults, checks the
+history and writes a report. Progress goes to standard error: a live view on a
+terminal, otherwise one line per second. The verdict goes to standard output.
 
 Each run gets a directory, store/<scenario>/<start time>/ unless --out names another
 one. It has the resolved scenario.yaml, history.jsonl, result.json, report.html,
 schism.log and the logs of the nodes.
 
-The history is also checked during the run. An anomaly is shown at once if no later
-event can explain it away. --stop-on-anomaly then stops the clients and the faults;
-the run still ends with the final reads and the full check. Faults that had no chance
-to strike do not make such a run vacuous.
+The history is also checked during the run. An anomaly is shown as soon as it is
+certain. --stop-on-anomaly then stops the clients and the faults; the run still ends
+with the final reads and the full check. Faults that were not due yet do not make such
+a run vacuous.
 
 If nodes exit unexpectedly and no majority can come back, the run ends early. The
-result starts with the cause.
+result names the cause first.
 
 --repeat runs the scenario several times, each run in its own directory. If settings
 vary, the runs go through their combinations. The last line counts the verdicts: "7 of
@@ -70,7 +70,7 @@ is not as expected, else 2 if any run is undecided, else 0.
 and prints how to reach each node. With the process runtime the nodes are child
 processes, so the command then waits until you interrupt it.
 
-Interrupt a run once (Ctrl-C) and it ends early, but in order: it heals the faults,
+Interrupt a run once (Ctrl-C) and it ends early but cleanly: it heals the faults,
 does the final reads within 10 s, checks the history and writes the report. If it is
 already waiting for nodes to recover, it skips the final reads. Interrupt it again and
 it stops at once; "schism clean" then removes what is left behind. A second interrupt
@@ -93,7 +93,7 @@ within one second of the first does not count, because timeout(1) sends two.`,
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,
 		"stop clients and faults at the first certain anomaly, then finish the run")
 	flags.BoolVar(&f.options.Yes, "yes", false,
-		"let faults and clients at pods that run already; \"schism plan\" shows what happens to them")
+		"allow faults and writes on existing pods; \"schism plan\" shows what happens to them")
 	flags.BoolVar(&f.options.Keep, "keep", false, "leave the cluster running after the run")
 	completeWith(cmd, "until", verdictChoices)
 	return cmd

@@ -40,14 +40,14 @@ func suiteCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "suite DIR|SCENARIO...",
 		Short: "Run many scenarios and print one table of results",
-		Long: `Run many scenarios, and print one table of results. A folder stands for all
-its *.yaml files, including subfolders. If a scenario has variants, each of them runs.
+		Long: `Run many scenarios, and print one table of results. Given a folder, it runs all
+*.yaml files in it and its subfolders. If a scenario has variants, each of them runs.
 Several scenarios run at the same time, in the order of their paths. Scenarios with
 alone: true run last, one by one.
 
-On a busy machine a run may test nothing. A run that is vacuous or unknown against the
-expectation is repeated once, alone, after all others. The second result counts, and
-the table says which runs were repeated. A run that found something is never repeated.
+On a busy machine a run may test nothing. A run that is unexpectedly vacuous or
+unknown is repeated once, alone, after all others. The second result counts, and the
+table shows which runs were repeated. A run that found an anomaly is never repeated.
 
 index.html in the store directory links to all reports. --junit writes the results for
 CI servers, and --summary appends them to a file as a Markdown table. On GitHub, each run

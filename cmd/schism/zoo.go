@@ -79,14 +79,14 @@ func zooRunCommand() *cobra.Command {
   - the defect's own scenario, until it finds the defect
   - the same scenario with the defect off, the control, which must find nothing
   - one mixed scenario, the same for all defects: kills, pauses and partitions, also
-    inside each other, without tuning or failpoints. It stops at the first certain
-    anomaly. With no defect on it must find nothing.
+    nested, without tuning or failpoints. It stops at the first certain anomaly. Without
+    a defect it must find nothing.
 
 A control that tested nothing is repeated once, alone, at the end.
 
-Some defects show only in the simulator of the Raft core. They are searched there, one
-schedule after the other, and with the mixed scenario. A few defects show in neither;
-unit tests cover them.
+Some defects show only in the simulator of the Raft core. schism searches for them
+there, one schedule after the other, and runs the mixed scenario. A few defects show
+in neither; unit tests cover them.
 
 The exit status is 3 if a run has no verdict, else 1 if a defect is not found by its own
 scenario or a control is not valid, else 0. The mixed scenario need not find anything.`,
