@@ -58,7 +58,12 @@ var imports = []struct {
 		"schism/history", "schism/nemesis", "schism/workload",
 	}},
 	{"schism/run/runtest", []string{"schism/cluster/clustertest", "schism/docker", "schism/internal/testenv"}},
+	{"schism/run/internal/...", []string{ // the parts of a run see no scenario
+		"schism/run/internal/...", "schism/checker/nodes", "schism/clock", "schism/cluster", "schism/history",
+		"schism/systems", "schism/workload",
+	}},
 	{"schism/run", []string{
+		"schism/run/internal/...",
 		"schism/clients", "schism/clients/exec", // client programs stay on this machine
 		"schism/scenario", "schism/systems", "schism/checker/...", "schism/clock", "schism/cluster",
 		"schism/configs/strictyaml", // to hide the values of environment variables

@@ -2,8 +2,9 @@
 // start nodes, kill and restart them, cut the links between them, and leave nothing behind. Such a
 // place is a Runtime, and a system that it has started is a Cluster.
 //
-// There are two runtimes. Package cluster/process runs child processes on loopback, package docker
-// runs containers. A runtime says itself which faults it lacks.
+// There are three runtimes. Package cluster/process runs child processes on loopback, package
+// docker runs containers, and package kubernetes runs pods. A runtime says itself which faults it
+// lacks.
 package cluster
 
 import (
@@ -71,9 +72,9 @@ const (
 	Paused  State = "paused"
 )
 
-// Runtime starts clusters.
+// Runtime starts clusters, unless it is a Remote.
 type Runtime interface {
-	// Name is the name of the runtime in scenarios: "docker" or "process".
+	// Name is the name of the runtime in scenarios: "docker", "process" or "kubernetes".
 	Name() string
 	// Start prepares the network, starts all nodes, and returns when each one passes the program's
 	// readiness check. If it fails, it leaves nothing behind.

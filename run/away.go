@@ -13,28 +13,22 @@ import (
 	"time"
 
 	"schism/clients/exec"
+	"schism/cluster"
 	"schism/docker"
 	"schism/history"
-	"schism/kubernetes"
 	"schism/kubernetes/remote"
 )
 
-// away reports whether the run takes place in a cluster that this process is not in.
-func (r *run) away() bool {
-	_, away := r.runtime.(remote.Runtime)
-	return away
-}
-
 // runAway sends the run to its cluster, waits for its end, and judges what it brought back.
-func (r *run) runAway(ctx context.Context) (*Outcome, error) {
+func (r *run) runAway(ctx context.Context, there cluster.Remote) (*Outcome, error) {
 	if r.o.Keep {
-		return nil, errors.New("the kubernetes runtime keeps no clusters: leave out --keep")
+		return nil, fmt.Errorf("the %s runtime keeps no clusters: leave out --keep", there.Name())
 	}
 	if _, program := r.s.Client.Options.(*exec.Driver); program {
 		return nil, errors.New("a client program stays on this machine, and cannot reach the pods: use a driver")
 	}
-	if err := r.s.LackingOn(r.runtime); err != nil {
-		return nil, fmt.Errorf("the kubernetes runtime lacks faults of the scenario: %w", err)
+	if err := r.s.LackingOn(there); err != nil {
+		return nil, fmt.Errorf("the %s runtime lacks faults of the scenario: %w", there.Name(), err)
 	}
 	if err := r.s.CheckNodes(r.o.Binary); err != nil {
 		return nil, err
@@ -50,39 +44,18 @@ func (r *run) runAway(ctx context.Context) (*Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	there := remote.Run{ID: runID(time.Now()), Place: r.s.Cluster.Kubernetes, Scenario: text,
-		Dir: string(r.dir), Progress: receive(r.o.Progress)}
-	there.Programs = func(ctx context.Context, architecture string) ([]remote.Program, error) {
-		return r.programs(ctx, architecture, func(format string, args ...any) {
-			fmt.Fprintf(there.Progress, format+"\n", args...)
-		})
+	job := cluster.Job{
+		Run: runID(time.Now()), Place: r.s.Cluster.Kubernetes, Scenario: text,
+		Nodes: r.s.Cluster.Options.Program(r.o.Binary), Binary: r.o.Binary, Static: docker.Static,
+		Dir: string(r.dir), Progress: receive(r.o.Progress),
 	}
 	if r.o.StopOnAnomaly {
-		there.Args = append(there.Args, "--stop-on-anomaly")
+		job.Args = append(job.Args, "--stop-on-anomaly")
 	}
-	if err := there.Do(ctx); err != nil {
+	if err := there.Send(ctx, job); err != nil {
 		return nil, err
 	}
 	return judgeFetched(ctx, r.dir)
-}
-
-// programs returns what the pod of the run needs from this machine. schism is the last one, because
-// the run begins when it arrives.
-func (r *run) programs(
-	ctx context.Context, architecture string, log func(string, ...any),
-) (all []remote.Program, err error) {
-	switch nodes := r.s.Cluster.Options.Program(r.o.Binary); {
-	case nodes.Module.Command != "":
-		binary, err := nodes.Module.Compile(ctx, architecture, log)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, remote.Program{From: binary, To: kubernetes.ModulePath(nodes.Module)})
-	case nodes.Binary != "" && nodes.Binary != r.o.Binary: // the scenario has its path, or a name on the PATH
-		all = append(all, remote.Program{From: nodes.Binary, To: nodes.Binary})
-	}
-	schism, err := docker.Static(ctx, r.o.Binary, architecture, log)
-	return append(all, remote.Program{From: schism, To: kubernetes.Program}), err
 }
 
 func judgeFetched(ctx context.Context, dir history.RunDir) (*Outcome, error) {

@@ -10,6 +10,7 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/nemesis"
+	"schism/run/internal/wait"
 	"schism/systems"
 )
 
@@ -39,7 +40,7 @@ func (l *listeners) listen(ctx context.Context) {
 	var streams sync.WaitGroup
 	for _, node := range l.cluster.Nodes() {
 		streams.Go(func() {
-			for ok := true; ok; ok = pause(ctx, relisten) {
+			for ok := true; ok; ok = wait.For(ctx, relisten) {
 				// The stream breaks when the node goes down. The next one belongs to the restarted node.
 				_ = l.target.Announcements(ctx, cluster.Node{Name: node, Cluster: l.cluster}, func() { l.set(node, true) },
 					l.heard)
@@ -101,7 +102,7 @@ func (r *run) openControl(ctx context.Context, e *nemesis.Env) (stop func() erro
 	e.Board = new(nemesis.Board)
 	heard := func(a history.Announcement) {
 		r.log.Event("▌   %s reached failpoint %s, action %s", a.Node, a.Failpoint, a.Action)
-		_, err := r.rec.Record(history.Event{
+		_, err := r.recorder.Load().Record(history.Event{
 			Process: history.Nemesis, Kind: history.Info, F: history.Announced, Node: a.Node, Value: history.Encode(a),
 		})
 		mu.Lock()

@@ -11,6 +11,7 @@ import (
 
 	"schism/cluster"
 	"schism/nemesis"
+	"schism/run/internal/wait"
 	"schism/systems"
 )
 
@@ -61,10 +62,10 @@ func (d disks) Outcome(ctx context.Context, node string) (serves bool, said stri
 			said, err := lastLine(d.run.dir.NodeLog(node))
 			return false, said, err
 		}
-		if d.run.watch.answered(node, began) {
+		if d.run.watch.Answered(node, began) {
 			return true, "", nil
 		}
-		if !pause(ctx, startPoll) {
+		if !wait.For(ctx, startPoll) {
 			return false, "", fmt.Errorf("%s neither answers nor has exited: %w", node, ctx.Err())
 		}
 	}
@@ -113,15 +114,4 @@ func (r *run) badDisk(i cluster.Incident) bool {
 func (r *run) absent(node string) bool {
 	env := r.env.Load()
 	return env != nil && env.Refused(node)
-}
-
-// present returns the nodes that take part in the end of the run.
-func (r *run) present() []string {
-	var nodes []string
-	for _, node := range r.s.Nodes() {
-		if !r.absent(node) {
-			nodes = append(nodes, node)
-		}
-	}
-	return nodes
 }

@@ -6,7 +6,7 @@ import (
 )
 
 func (r *run) faultEnv() *nemesis.Env {
-	e := &nemesis.Env{Cluster: r.cluster, Health: r.watch, Clients: r.runner, Recorder: r.rec}
+	e := &nemesis.Env{Cluster: r.cluster, Health: r.watch, Clients: r.runner, Recorder: r.recorder.Load()}
 	target, _ := r.s.Cluster.Options.(systems.Logged)
 	e.Disks = disks{r.cluster, r, target}
 	r.env.Store(e)

@@ -13,9 +13,10 @@ func (r *run) halt(why string) {
 		return
 	}
 	r.log.Event("the run ends early, %s; next: heal, final reads, check", why)
-	_, err := r.rec.Record(history.Event{
+	rec := r.recorder.Load()
+	_, err := rec.Record(history.Event{
 		Process: history.Nemesis, Kind: history.Info, F: history.Halted, Value: history.Nil,
-		Error: fmt.Sprintf("after %v of %v, %s", time.Duration(r.rec.Now()).Round(100*time.Millisecond),
+		Error: fmt.Sprintf("after %v of %v, %s", time.Duration(rec.Now()).Round(100*time.Millisecond),
 			r.s.Workload.Duration, why),
 	})
 	if err != nil {

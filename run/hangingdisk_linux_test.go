@@ -19,6 +19,7 @@ import (
 
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/run/internal/observer"
 )
 
 // hangingDisk is a file or directory on a disk whose writes wait while the lock is held.
@@ -167,7 +168,7 @@ func TestRun_DiskHangs(t *testing.T) {
 		if err := json.Unmarshal(e.Value, &s); err != nil {
 			t.Fatal(err)
 		}
-		if e.Error == diskHung && s.For > to-from {
+		if e.Error == observer.DiskHung && s.For > to-from {
 			from, to = e.At()-s.For, e.At()
 		}
 	}

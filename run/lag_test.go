@@ -4,15 +4,12 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"schism/checker"
 	"schism/checker/nodes"
-	"schism/cluster"
 	"schism/cluster/clustertest"
 	"schism/history"
-	"schism/systems"
 )
 
 // A single node that stays behind is named, and the states of the others are compared. This run
@@ -55,33 +52,4 @@ func TestRun_NodeThatNeverCatchesUp(t *testing.T) {
 	if result.Verdict != checker.Unknown || !strings.Contains(why, h.Behind[0].Node+" had not caught up at the end") {
 		t.Errorf("%v: %s", result.Verdict, why)
 	}
-}
-
-// A node without anything to apply does not count as standing still, however long that lasts.
-func TestObserver_Standstill(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		o := newObserver(nil, cluster.Program{}, nil, []string{"n1", "n2"}, 0)
-		answer := func(node string, applied uint64) {
-			time.Sleep(time.Second)
-			o.note(node, systems.Status{Applied: applied})
-		}
-		for range 9 {
-			answer("n1", 7)
-			answer("n2", 7)
-		}
-		answer("n1", 8)
-		answer("n2", 7)
-		if lag := o.lag("n2", recovery{}); lag.Still != 0 {
-			t.Errorf("n2 stood still for %v before there was anything to apply", lag.Still)
-		}
-		answer("n1", 9)
-		answer("n2", 7)
-		if lag := o.lag("n2", recovery{}); lag.Still != 2*time.Second || lag.Answers != 2 {
-			t.Errorf("n2 stood still for %v by %d answers, want 2s by 2", lag.Still, lag.Answers)
-		}
-		answer("n2", 8)
-		if lag := o.lag("n2", recovery{}); lag.Still != 0 {
-			t.Errorf("n2 has applied something, and stood still for %v", lag.Still)
-		}
-	})
 }

@@ -4,10 +4,14 @@ import (
 	"bufio"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"schism/history"
+	"schism/workload"
 )
 
 // While the disk hangs, the user still sees each line, and no caller waits. Afterwards the log has
@@ -50,5 +54,27 @@ func TestRunLog_DiskHangs(t *testing.T) {
 	}
 	if err := <-closed; err != nil {
 		t.Error(err)
+	}
+}
+
+// At the end of a run, clients read the keys that they have used, and no others.
+func TestTally_UsedKeys(t *testing.T) {
+	rec, err := history.Create(filepath.Join(t.TempDir(), "history.jsonl"), history.Header{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer rec.Close()
+	counts := newTally(rec)
+	for i, op := range []workload.Op{
+		{F: history.Write, Key: "y", Value: history.Int(1)},
+		{F: history.Txn, Value: history.Value(`[["r","b",null],["append","a",1]]`)},
+		{F: history.Read, Key: "y", Value: history.Nil},
+	} {
+		if _, err := workload.Do(counts, new(heard), history.Process(i), "n1", op, time.Second); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := counts.used(); !slices.Equal(got, []string{"a", "b", "y"}) {
+		t.Errorf("used: %v", got)
 	}
 }

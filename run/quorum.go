@@ -2,14 +2,11 @@ package run
 
 import (
 	"context"
-	"time"
 
 	"schism/clock"
 	"schism/cluster"
+	"schism/run/internal/wait"
 )
-
-// quorumPoll is the interval at which a run checks whether a majority is left.
-const quorumPoll = 250 * time.Millisecond
 
 // quorumLost reports whether so many nodes have exited by themselves that no majority is left. A
 // node that a fault will start again when it ends still counts as available.
@@ -27,22 +24,6 @@ func (r *run) quorumLost(ctx context.Context) bool {
 	return 2*left <= len(nodes)
 }
 
-// awaitQuorumLoss calls lost once no majority is left and comesBack returns false. It gives up when
-// ctx ends.
-func (r *run) awaitQuorumLoss(ctx context.Context, comesBack func() bool, lost func()) {
-	once(ctx, func() bool { return r.quorumLost(ctx) && !comesBack() }, lost)
-}
-
-// once calls act when cond holds. It gives up when ctx ends.
-func once(ctx context.Context, cond func() bool, act func()) {
-	for pause(ctx, quorumPoll) {
-		if cond() && ctx.Err() == nil {
-			act()
-			return
-		}
-	}
-}
-
 // guardQuorum ends the clients and the faults early if no majority can come back. The channel is
 // closed when it has stopped.
 func (r *run) guardQuorum(ctx context.Context, stop func()) (done <-chan struct{}) {
@@ -53,7 +34,7 @@ func (r *run) guardQuorum(ctx context.Context, stop func()) (done <-chan struct{
 	}
 	go func() {
 		defer close(over)
-		r.awaitQuorumLoss(ctx, comesBack, func() {
+		wait.Once(ctx, func() bool { return r.quorumLost(ctx) && !comesBack() }, func() {
 			r.halt("because too many nodes are down and no fault starts them again")
 			stop()
 		})

@@ -12,6 +12,7 @@ import (
 	"schism/checker"
 	"schism/cluster/clustertest"
 	"schism/nemesis"
+	"schism/run/internal/wait"
 	"schism/scenario"
 	"schism/systems/raftkv"
 )
@@ -62,7 +63,7 @@ func failDisks(ctx context.Context, dir string, nodes []string) error {
 		if h, err := os.ReadFile(filepath.Join(dir, "history.jsonl")); err == nil && strings.Contains(string(h), `"ok"`) {
 			break
 		}
-		if !pause(ctx, startPoll) {
+		if !wait.For(ctx, startPoll) {
 			return ctx.Err()
 		}
 	}

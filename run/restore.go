@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/run/internal/wait"
 	"schism/systems"
 )
 
@@ -28,9 +29,9 @@ func (r *run) restore(ctx context.Context) {
 	waiting, cancel := context.WithTimeout(ctx, r.bounds.remove)
 	defer cancel()
 	var nodes sync.WaitGroup // in parallel: a node that does not answer must not delay the others
-	for _, node := range r.present() {
+	for _, node := range r.watch.Present() {
 		nodes.Go(func() {
-			if err := r.restoreNode(healing, waiting, node); err != nil && !cutShort(ctx) {
+			if err := r.restoreNode(healing, waiting, node); err != nil && ctx.Err() == nil {
 				r.reportLeftOn(node, "not every fault could be undone: "+err.Error())
 			}
 		})
@@ -63,7 +64,7 @@ func (r *run) restoreNode(ctx, waiting context.Context, node string) error {
 		if err == nil {
 			err = r.release(ctx, node)
 		}
-		if err == nil || !pause(waiting, startPoll) {
+		if err == nil || !wait.For(waiting, startPoll) {
 			return err
 		}
 	}

@@ -18,6 +18,8 @@ import (
 	"schism/cluster/clustertest"
 	"schism/history"
 	"schism/nemesis"
+	"schism/run/internal/observer"
+	"schism/run/internal/wait"
 	"schism/run/runtest"
 	"schism/scenario"
 	"schism/systems/raftkv"
@@ -101,6 +103,7 @@ func TestRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := &run{s: s, bounds: usualBounds(), log: log, cluster: c}
+	r.watch = observer.New(observer.Config{Nodes: s.Nodes()})
 	r.recorder.Store(rec)
 	r.restore(t.Context())
 	if err := rec.Close(); err != nil {
@@ -191,7 +194,7 @@ func leaveSet(ctx context.Context, dir string) error {
 		if h, err := os.ReadFile(filepath.Join(dir, "history.jsonl")); err == nil && bytes.Contains(h, []byte(`"ok"`)) {
 			break
 		}
-		if !pause(ctx, startPoll) {
+		if !wait.For(ctx, startPoll) {
 			return ctx.Err()
 		}
 	}

@@ -3,6 +3,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -21,6 +22,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/nemesis"
+	"schism/run/internal/observer"
 	"schism/scenario"
 	"schism/systems"
 	"schism/workload"
@@ -39,8 +41,8 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 	if err != nil {
 		return nil, err
 	}
-	if r.away() {
-		return r.runAway(ctx)
+	if there, away := r.runtime.(cluster.Remote); away {
+		return r.runAway(ctx, there)
 	}
 	if v, ok := o.Progress.(Viewer); ok {
 		defer r.view.show(v)()
@@ -83,15 +85,13 @@ type run struct {
 	session clients.Session
 	unfit   atomic.Pointer[cluster.Incident] // what clients did wrong before the history begins
 	runner  *workload.Runner
-	watch   *observer
-	rec     *history.Recorder // from beginHistory on
+	watch   *observer.Observer
 	tally   *tally
 	// generator makes the operations of the clients; nil until they start.
 	generator workload.Generator
-	// recorder is rec for code that may run before rec is set, or in another goroutine.
-	recorder atomic.Pointer[history.Recorder]
-	board    atomic.Pointer[nemesis.Board] // set while the control ports are in use
-	env      atomic.Pointer[nemesis.Env]   // set before the first fault
+	recorder  atomic.Pointer[history.Recorder] // nil until the history begins
+	board     atomic.Pointer[nemesis.Board]    // set while the control ports are in use
+	env       atomic.Pointer[nemesis.Env]      // set before the first fault
 
 	// use is called in place of the clients and faults: see TryOut.
 	use func([]cluster.Node) error
@@ -121,12 +121,12 @@ func (r *run) open(ctx context.Context) (err error) {
 	if r.o.Out != "" {
 		r.dir, err = history.MakeRunDir(r.o.Out)
 	} else {
-		r.dir, err = history.NewRunDir(orDefault(r.o.Store, "store"), r.s.Name, time.Now())
+		r.dir, err = history.NewRunDir(cmp.Or(r.o.Store, "store"), r.s.Name, time.Now())
 	}
 	if err != nil {
 		return err
 	}
-	if r.away() {
+	if _, away := r.runtime.(cluster.Remote); away {
 		return nil // the run there writes the rest
 	}
 	if r.log, err = openLog(r.dir.Log(), r.o.Progress); err != nil {
@@ -143,13 +143,6 @@ func (r *run) open(ctx context.Context) (err error) {
 		return err
 	}
 	return os.WriteFile(r.dir.Scenario(), text, 0o644)
-}
-
-func orDefault(s, otherwise string) string {
-	if s == "" {
-		return otherwise
-	}
-	return s
 }
 
 // record starts the cluster, runs the scenario and writes the history. Unless the cluster is to be
@@ -173,10 +166,10 @@ func (r *run) record(ctx context.Context) (err error) {
 	}()
 	watching, stop := context.WithCancel(context.WithoutCancel(ctx))
 	watched := make(chan error, 1)
-	go func() { watched <- r.watch.watch(watching) }()
-	ctx = clock.With(ctx, &r.watch.clock)
+	go func() { watched <- r.watch.Watch(watching) }()
+	ctx = clock.With(ctx, &r.watch.Clock)
 	defer func() {
-		slow := time.AfterFunc(longHang, func() {
+		slow := time.AfterFunc(observer.LongHang, func() {
 			r.log.Printf("! waiting until the disk of %s has taken the whole history", r.dir)
 		})
 		defer slow.Stop()
@@ -257,9 +250,11 @@ func (r *run) start(ctx context.Context) error {
 	}
 	r.cluster = r.ownClocks(r.cluster)
 	system, _ := r.s.Cluster.Options.(systems.Leader)
-	r.watch = newObserver(system, program, r.cluster, r.s.Nodes(), r.s.LivenessLimits().Stall)
-	r.watch.absent, r.watch.clock.Hang, r.watch.warn = r.absent, r.hang, r.log.Printf
-	r.view.setLeaders(r.watch.leaders)
+	r.watch = observer.New(observer.Config{
+		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(),
+		Stall: r.s.LivenessLimits().Stall, Absent: r.absent, Hang: r.hang, Log: r.log,
+	})
+	r.view.setLeaders(r.watch.Leaders)
 	return nil
 }
 
@@ -316,11 +311,11 @@ func (r *run) beginHistory() error {
 		return err
 	}
 	r.recorder.Store(rec)
-	r.rec, r.tally = rec, newTally(rec)
+	r.tally = newTally(rec)
 	r.runner.Recorder = r.tally
 	r.log.clock(rec.Now)
 	r.view.startClock(rec.Now)
-	r.watch.recordTo(func(e history.Event) error { _, err := rec.Record(e); return err })
+	r.watch.RecordTo(func(e history.Event) error { _, err := rec.Record(e); return err })
 	return nil
 }
 
@@ -367,12 +362,12 @@ func (r *run) incident(i cluster.Incident) {
 // runWorkload runs clients and faults side by side until the time is up, and then undoes every
 // fault. It returns a process number that is still free.
 func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
-	env := r.faultEnv()
+	rec, env := r.recorder.Load(), r.faultEnv()
 	stopListening := r.openControl(ctx, env)
 	defer func() { err = errors.Join(err, stopListening()) }()
 	faults := &nemesis.Nemesis{
 		Schedule: r.s.Nemesis, Seed: r.s.Seed, Length: r.s.Workload.Duration,
-		Leaders: r.watch, Recorder: viewRecorder{r.rec, &r.view, r.watch}, Announce: r.log.Event, Env: env,
+		Leaders: r.watch, Recorder: viewRecorder{rec, &r.view, r.watch}, Announce: r.log.Event, Env: env,
 	}
 	if err := r.canAsk(); err != nil {
 		return 0, err
@@ -393,10 +388,11 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	ticking := r.log.Tick(running, r.line)
 	watched := r.judgeLive(running, stop)
 	guarded := r.guardQuorum(running, stop)
-	lagging := r.watchLags(running)
+	lagging := make(chan error, 1)
+	go func() { lagging <- r.watch.WatchLags(running) }()
 	defer context.AfterFunc(ctx,
 		func() { r.log.Printf("interrupted; next: heal, final reads, check; interrupt again to stop at once") })()
-	err = r.runner.Run(clock.With(running, &r.watch.pace))
+	err = r.runner.Run(clock.With(running, &r.watch.Pace))
 	interrupted := ctx.Err() != nil && errors.Is(context.Cause(running), context.Canceled)
 	stop() // if the clients failed, the faults end too
 	<-ticking
@@ -411,7 +407,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	}
 	if interrupted {
 		tenth := 100 * time.Millisecond
-		when := fmt.Sprintf("after %v of %v", time.Duration(r.rec.Now()).Round(tenth), r.s.Workload.Duration)
+		when := fmt.Sprintf("after %v of %v", time.Duration(rec.Now()).Round(tenth), r.s.Workload.Duration)
 		err = errors.Join(err, r.recordInterrupt(when))
 	}
 	return r.runner.NextProcess(), err
@@ -423,7 +419,7 @@ func (r *run) recordInterrupt(when string) error {
 		return nil
 	}
 	r.interrupted = true
-	_, err := r.rec.Record(history.Event{
+	_, err := r.recorder.Load().Record(history.Event{
 		Process: history.Nemesis, Kind: history.Info, F: history.Interrupted, Value: history.Nil, Error: when,
 	})
 	return err
@@ -466,7 +462,7 @@ func (r *run) dial(node string) workload.Client {
 func (r *run) line() string {
 	rates := r.tally.second()
 	r.view.setRates(rates)
-	if leaders := r.watch.leaders(); leaders != "" {
+	if leaders := r.watch.Leaders(); leaders != "" {
 		return fmt.Sprintf("%s   leader %s", rates, leaders)
 	}
 	return rates.String()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/run/internal/observer"
 )
 
 // Viewer is an optional interface of Options.Progress, for a live display. It still receives a line
@@ -171,7 +172,7 @@ func (s *viewState) show(v Viewer) (stop func()) {
 type viewRecorder struct {
 	history *history.Recorder
 	view    *viewState
-	watch   *observer
+	watch   *observer.Observer
 }
 
 // Record records e in the history.
@@ -179,7 +180,7 @@ func (s viewRecorder) Record(e history.Event) (history.Event, error) {
 	e, err := s.history.Record(e)
 	s.view.addFault(e)
 	if _, fault := history.FaultOf(e); fault {
-		s.watch.forgetStandstills()
+		s.watch.ForgetStandstills()
 	}
 	return e, err
 }

@@ -1,5 +1,7 @@
 // Package mesh is schism's side of the net agents. Each node of a cluster has an agent, and a Mesh
 // orders them to drop or delay packets, to stop processes, and to change clocks.
+//
+// Despite its import path, it serves Kubernetes as well as Docker.
 package mesh
 
 import (

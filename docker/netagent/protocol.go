@@ -7,6 +7,8 @@
 //
 // schism and the agent exchange lines of JSON over the agent's standard input and output. schism
 // sends a Request, the agent a Message.
+//
+// Despite its import path, it serves Kubernetes as well as Docker. There it runs in pods.
 package netagent
 
 import (

@@ -3,15 +3,17 @@ package remote
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"schism/cluster"
 	"schism/kubernetes"
 )
 
-// Runtime is the runtime of package kubernetes as seen from outside of a cluster. It starts no
-// clusters here: package run sends the whole run there with Do.
+// Runtime is the runtime of package kubernetes as seen from outside of a cluster.
 type Runtime struct{}
+
+var _ cluster.Remote = Runtime{}
 
 // Name implements cluster.Runtime.
 func (Runtime) Name() string { return new(kubernetes.Runtime).Name() }
@@ -19,7 +21,41 @@ func (Runtime) Name() string { return new(kubernetes.Runtime).Name() }
 // Lacks implements cluster.Runtime.
 func (Runtime) Lacks(fault string) error { return new(kubernetes.Runtime).Lacks(fault) }
 
-// Start returns an error.
+// Send implements cluster.Remote. The job's Place must be a kubernetes.Place.
+func (Runtime) Send(ctx context.Context, job cluster.Job) error {
+	place, ok := job.Place.(kubernetes.Place)
+	if !ok {
+		return fmt.Errorf("the place of the run is a %T, want a kubernetes.Place", job.Place)
+	}
+	return Run{
+		ID: job.Run, Place: place, Scenario: job.Scenario, Args: job.Args, Dir: job.Dir, Progress: job.Progress,
+		Programs: func(ctx context.Context, architecture string) ([]Program, error) {
+			return programs(ctx, job, architecture)
+		},
+	}.Do(ctx)
+}
+
+// programs returns what the pod of the run needs from this machine. schism is the last one, because
+// the run begins when it arrives.
+func programs(ctx context.Context, job cluster.Job, architecture string) (all []Program, err error) {
+	log := func(format string, args ...any) { fmt.Fprintf(job.Progress, format+"\n", args...) }
+	switch nodes := job.Nodes; {
+	case nodes.Module.Command != "":
+		binary, err := nodes.Module.Compile(ctx, architecture, log)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, Program{From: binary, To: kubernetes.ModulePath(nodes.Module)})
+	case nodes.Binary != "" && nodes.Binary != job.Binary: // the scenario has its path, or a name on the PATH
+		all = append(all, Program{From: nodes.Binary, To: nodes.Binary})
+	}
+	schism, err := job.Static(ctx, job.Binary, architecture, log)
+	return append(all, Program{From: schism, To: kubernetes.Program}), err
+}
+
+// Start returns an error. It exists because a table of runtimes holds a cluster.Runtime.
+//
+// Deprecated: Use Send.
 func (Runtime) Start(context.Context, cluster.Spec) (cluster.Cluster, error) {
 	return nil, errors.New("a cluster of pods is started from a pod")
 }

@@ -1,12 +1,14 @@
-package run
+package observer
 
 import (
 	"context"
+	"math"
 	"time"
 
 	"schism/checker/nodes"
 	"schism/cluster"
 	"schism/history"
+	"schism/run/internal/wait"
 	"schism/systems"
 )
 
@@ -20,7 +22,7 @@ type standstill struct {
 }
 
 // note adds an answer of a node. The caller holds the lock.
-func (o *observer) note(node string, status systems.Status) {
+func (o *Observer) note(node string, status systems.Status) {
 	now, s := time.Now(), o.still[node]
 	behind := false
 	for _, other := range o.still {
@@ -33,58 +35,62 @@ func (o *observer) note(node string, status systems.Status) {
 	o.still[node] = s
 }
 
-func (o *observer) forgetStandstills() {
+// ForgetStandstills begins to count again how long each node has applied nothing.
+func (o *Observer) ForgetStandstills() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	clear(o.still)
 }
 
-// recovery says which nodes have caught up with the leader.
-type recovery struct {
-	leader string
-	commit uint64   // commit index of the leader; a final read must have applied at least this
-	behind []string // nodes that have not applied it, or do not answer
+// Never is an index that no log reaches.
+const Never = math.MaxUint64
+
+// Recovery says which nodes have caught up with the leader.
+type Recovery struct {
+	Leader string
+	Commit uint64   // commit index of the leader; a final read must have applied at least this
+	Behind []string // nodes that have not applied it, or do not answer
 }
 
 // notRecovered describes a cluster without a leader that a majority follows. Its commit index is
 // one that no node reaches.
-func notRecovered(nodes []string) recovery { return recovery{commit: never, behind: nodes} }
+func notRecovered(nodes []string) Recovery { return Recovery{Commit: Never, Behind: nodes} }
 
 // recovery returns how far the cluster has caught up. If some nodes are behind, a majority must be
 // in the leader's term. Then no later leader can have acknowledged a write, so the commit index
 // covers all acknowledged writes.
-func (o *observer) recovery(seen map[string]sighting) recovery {
+func (o *Observer) recovery(seen map[string]sighting) Recovery {
 	name := leaderOf(seen)
 	leader := seen[name]
 	if name == "" || leader.status.CommitUnknown { // after a restart, all nodes may be at index 0, without data
-		return notRecovered(o.nodes)
+		return notRecovered(o.Nodes)
 	}
-	r := recovery{leader: name, commit: leader.committed()}
+	r := Recovery{Leader: name, Commit: leader.committed()}
 	there := 0
-	for _, node := range o.nodes {
+	for _, node := range o.Nodes {
 		s, ok := seen[node]
 		// In a system without terms, a deposed leader may not know yet that it must follow.
 		rival := s.status.Term == 0 && s.status.Role.Role == leads && node != name
 		switch {
-		case ok && !rival && s.status.Term == leader.status.Term && s.status.Applied >= r.commit:
+		case ok && !rival && s.status.Term == leader.status.Term && s.status.Applied >= r.Commit:
 			there++
-		case ok || o.absent == nil || !o.absent(node):
-			r.behind = append(r.behind, node)
+		case ok || !o.Absent(node):
+			r.Behind = append(r.Behind, node)
 		}
 	}
-	if len(r.behind) > 0 && 2*there <= len(o.nodes) {
-		return notRecovered(o.nodes)
+	if len(r.Behind) > 0 && 2*there <= len(o.Nodes) {
+		return notRecovered(o.Nodes)
 	}
 	return r
 }
 
 // lag returns what is known about a node that is behind.
-func (o *observer) lag(node string, r recovery) history.Lag {
+func (o *Observer) lag(node string, r Recovery) history.Lag {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	s := o.still[node]
 	return history.Lag{
-		Applied: s.status.Applied, Committed: r.commit, Leader: r.leader, Follows: s.status.Leader == r.leader,
+		Applied: s.status.Applied, Committed: r.Commit, Leader: r.Leader, Follows: s.status.Leader == r.Leader,
 		Still: s.last.Sub(s.since), Answers: s.answers,
 	}
 }
@@ -92,25 +98,18 @@ func (o *observer) lag(node string, r recovery) history.Lag {
 // linkWait is the time limit for a message between the leader and a node that is behind.
 const linkWait = 5 * time.Second
 
-// watchLags records the nodes that apply nothing for long while clients run. A later fault may
-// restart such a node, so that it is healthy at the end. The channel has the error from writing the
-// history.
-func (r *run) watchLags(ctx context.Context) (failed <-chan error) {
-	over := make(chan error, 1)
-	go func() { over <- r.recordStuck(ctx) }()
-	return over
-}
-
-func (r *run) recordStuck(ctx context.Context) error {
+// WatchLags records the nodes that apply nothing for long, until ctx ends. A later fault may
+// restart such a node, so that it is healthy at the end. An error comes from writing the history.
+func (o *Observer) WatchLags(ctx context.Context) error {
 	recorded := make(map[string]time.Time)
-	for pause(ctx, lagPoll) {
-		for _, node := range r.s.Nodes() {
-			lag, stuck := r.watch.stuck(node)
+	for wait.For(ctx, lagPoll) {
+		for _, node := range o.Nodes {
+			lag, stuck := o.stuck(node)
 			if !stuck || time.Since(recorded[node]) < nodes.StuckFor {
 				continue
 			}
 			recorded[node] = time.Now()
-			if err := r.recordLag(ctx, node, lag); err != nil {
+			if err := o.recordLag(ctx, node, lag); err != nil {
 				return err
 			}
 		}
@@ -123,7 +122,7 @@ const lagPoll = time.Second
 
 // stuck reports whether the node has applied nothing for so long that it may be broken, although
 // it follows a leader and others have applied more.
-func (o *observer) stuck(node string) (history.Lag, bool) {
+func (o *Observer) stuck(node string) (history.Lag, bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	s, fresh := o.still[node], o.fresh()
@@ -142,24 +141,26 @@ func (o *observer) stuck(node string) (history.Lag, bool) {
 		lag.Answers >= nodes.StuckAnswers
 }
 
-// recordLags records the nodes that have not caught up, with the evidence that separates a broken
+// RecordLags records the nodes that have not caught up, with the evidence that separates a broken
 // node from a slow one.
-func (r *run) recordLags(ctx context.Context, rec recovery) error {
-	for _, node := range rec.behind {
-		if err := r.recordLag(ctx, node, r.watch.lag(node, rec)); err != nil {
+func (o *Observer) RecordLags(ctx context.Context, rec Recovery) error {
+	for _, node := range rec.Behind {
+		if err := o.recordLag(ctx, node, o.lag(node, rec)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *run) recordLag(ctx context.Context, node string, lag history.Lag) error {
+func (o *Observer) recordLag(ctx context.Context, node string, lag history.Lag) error {
 	links := []cluster.Link{{From: lag.Leader, To: node}, {From: node, To: lag.Leader}}
-	arrived, err := r.cluster.Probe(ctx, links, linkWait)
+	arrived, err := o.Cluster.Probe(ctx, links, linkWait)
 	lag.Reached = err == nil && arrived[links[0]] && arrived[links[1]]
-	r.log.Event("%s has applied nothing for %v: %v", node, lag.Still.Round(time.Second), lag)
-	_, err = r.rec.Record(history.Event{
+	o.Log.Event("%s has applied nothing for %v: %v", node, lag.Still.Round(time.Second), lag)
+	o.mu.Lock()
+	record := o.record
+	o.mu.Unlock()
+	return record(history.Event{
 		Process: history.Observer, Kind: history.Info, F: history.Behind, Node: node, Value: history.Encode(lag),
 	})
-	return err
 }

@@ -1,4 +1,4 @@
-package run
+package observer
 
 import (
 	"context"
@@ -43,14 +43,29 @@ func (s *slowNode) set(wait time.Duration, roles map[string]history.Role) {
 	s.wait, s.role = wait, roles
 }
 
+// running is a cluster whose nodes never exit.
+type running struct{ cluster.Cluster }
+
+func (running) State(context.Context, string) (cluster.State, error) { return cluster.Running, nil }
+
+func observerOf(system systems.Leader, nodes ...string) *Observer {
+	return New(Config{System: system, Cluster: running{}, Nodes: nodes, Stall: 250 * time.Millisecond})
+}
+
+// lineCount is a Log that counts its lines.
+type lineCount int
+
+func (n *lineCount) Printf(string, ...any) { *n++ }
+func (n *lineCount) Event(string, ...any)  { *n++ }
+
 // observed runs an observer of n1 and n2 in virtual time, and returns the events that it recorded.
 func observed(t *testing.T, script func(node *slowNode)) (events []history.Event) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		node := &slowNode{}
-		o := newObserver(node, cluster.Program{}, addressed{}, []string{"n1", "n2"}, 250*time.Millisecond)
+		o := observerOf(node, "n1", "n2")
 		var mu sync.Mutex
-		o.recordTo(func(e history.Event) error {
+		o.RecordTo(func(e history.Event) error {
 			mu.Lock()
 			defer mu.Unlock()
 			events = append(events, e)
@@ -58,7 +73,7 @@ func observed(t *testing.T, script func(node *slowNode)) (events []history.Event
 		})
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
-		go func() { done <- o.watch(ctx) }()
+		go func() { done <- o.Watch(ctx) }()
 		script(node)
 		stop()
 		if err := <-done; err != nil {
@@ -121,30 +136,29 @@ func TestObserver_DiskHangs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				o := newObserver(nil, cluster.Program{}, nil, nil, 250*time.Millisecond)
-				warnings := 0
-				o.warn = func(string, ...any) { warnings++ }
+				var warnings lineCount
 				began := time.Now()
-				o.clock.Hang = func() time.Duration {
+				hang := func() time.Duration {
 					if hung := time.Since(began) - time.Second; hung > 0 && hung < c.hang {
 						return hung
 					}
 					return 0
 				}
+				o := New(Config{Stall: 250 * time.Millisecond, Hang: hang, Log: &warnings})
 				var stalls []history.Event
-				o.recordTo(func(e history.Event) error { stalls = append(stalls, e); return nil })
+				o.RecordTo(func(e history.Event) error { stalls = append(stalls, e); return nil })
 				ctx, stop := context.WithTimeout(t.Context(), c.run)
 				defer stop()
-				if err := o.watch(ctx); err != nil {
+				if err := o.Watch(ctx); err != nil {
 					t.Fatal(err)
 				}
 				if c.want == 0 {
-					if len(stalls)+warnings > 0 {
+					if len(stalls) > 0 || warnings > 0 {
 						t.Errorf("%d warnings, and unexpected stalls: %+v", warnings, stalls)
 					}
 					return
 				}
-				if len(stalls) != 1 || warnings != 1 || stalls[0].Error != diskHung {
+				if len(stalls) != 1 || warnings != 1 || stalls[0].Error != DiskHung {
 					t.Fatalf("%d warnings, and the stalls %+v; want one of each, because of the disk", warnings, stalls)
 				}
 				var s history.Stall
@@ -208,29 +222,29 @@ func TestObserver_LeaderWithoutCommit(t *testing.T) {
 			leader:  systems.Status{Role: role("leader"), CommitUnknown: true},
 			follows: systems.Status{Role: role("follower"), CommitUnknown: true},
 		}
-		o := newObserver(node, cluster.Program{}, addressed{}, []string{"n1", "n2"}, 250*time.Millisecond)
-		o.recordTo(func(history.Event) error { return nil })
+		o := observerOf(node, "n1", "n2")
+		o.RecordTo(func(history.Event) error { return nil })
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
-		go func() { done <- o.watch(ctx) }()
+		go func() { done <- o.Watch(ctx) }()
 		soon, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
-		if reached, err := o.caughtUp(soon); err == nil {
-			t.Errorf("caught up at %d, with a leader that has committed nothing in its term", reached.commit)
+		if reached, err := o.CaughtUp(soon); err == nil {
+			t.Errorf("caught up at %d, with a leader that has committed nothing in its term", reached.Commit)
 		}
 		node.mu.Lock()
 		node.leader.Applied, node.leader.CommitUnknown = 9, false // Commit was read before
 		node.mu.Unlock()
 		later, cancelled := context.WithTimeout(ctx, 5*time.Second)
 		defer cancelled()
-		if reached, err := o.caughtUp(later); err == nil {
-			t.Errorf("caught up at %d, with a follower at 0", reached.commit)
+		if reached, err := o.CaughtUp(later); err == nil {
+			t.Errorf("caught up at %d, with a follower at 0", reached.Commit)
 		}
 		node.mu.Lock()
 		node.follows.Applied, node.follows.CommitUnknown = 9, false
 		node.mu.Unlock()
-		if reached, err := o.caughtUp(ctx); err != nil || reached.commit != 9 {
-			t.Errorf("caught up at %d, %v; want 9", reached.commit, err)
+		if reached, err := o.CaughtUp(ctx); err != nil || reached.Commit != 9 {
+			t.Errorf("caught up at %d, %v; want 9", reached.Commit, err)
 		}
 		stop()
 		if err := <-done; err != nil {
@@ -243,7 +257,7 @@ func TestObserver_LeaderWithoutCommit(t *testing.T) {
 // replaced.
 func TestObserver_NewestLeaderWithoutTerms(t *testing.T) {
 	node := &slowNode{}
-	o := newObserver(node, cluster.Program{}, addressed{}, []string{"n1", "n2"}, time.Second)
+	o := observerOf(node, "n1", "n2")
 	for _, c := range []struct{ n1, n2, want string }{
 		{"follower", "follower", ""},
 		{"leader", "follower", "n1"},
@@ -264,7 +278,7 @@ func TestObserver_NewestLeaderWithoutTerms(t *testing.T) {
 // The former leader is the last other node that led since the history began.
 func TestObserver_LastLeaders(t *testing.T) {
 	node := &slowNode{}
-	o := newObserver(node, cluster.Program{}, addressed{}, []string{"n1", "n2", "n3"}, time.Second)
+	o := observerOf(node, "n1", "n2", "n3")
 	for i, c := range []struct{ leads, want string }{
 		{"n3", ""}, // before the history
 		{"n1", ""},
@@ -279,7 +293,7 @@ func TestObserver_LastLeaders(t *testing.T) {
 			roles[c.leads] = history.Role{Role: leads}
 		}
 		node.set(0, roles)
-		for _, n := range o.nodes {
+		for _, n := range o.Nodes {
 			o.look(t.Context(), n)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
@@ -291,7 +305,7 @@ func TestObserver_LastLeaders(t *testing.T) {
 		if i == 0 {
 			node.set(0, map[string]history.Role{})
 			o.look(t.Context(), "n3")
-			o.recordTo(func(history.Event) error { return nil })
+			o.RecordTo(func(history.Event) error { return nil })
 		}
 	}
 }
@@ -311,18 +325,18 @@ func (gone) Status(_ context.Context, n cluster.Node) (systems.Status, error) {
 func TestObserver_RefusedNode(t *testing.T) {
 	for _, absent := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
-			o := newObserver(gone{}, cluster.Program{}, addressed{}, []string{"n1", "n2"}, 250*time.Millisecond)
-			o.absent = func(node string) bool { return absent && node == "n2" }
+			o := observerOf(gone{}, "n1", "n2")
+			o.Absent = func(node string) bool { return absent && node == "n2" }
 			ctx, stop := context.WithCancel(t.Context())
 			done := make(chan error, 1)
-			go func() { done <- o.watch(ctx) }()
+			go func() { done <- o.Watch(ctx) }()
 			bound, cancel := context.WithTimeout(ctx, 5*time.Second)
 			defer cancel()
-			if reached, err := o.caughtUp(bound); (err == nil) != absent || absent && reached.commit != 9 {
-				t.Errorf("n2 absent %v: caught up at %d, %v", absent, reached.commit, err)
+			if reached, err := o.CaughtUp(bound); (err == nil) != absent || absent && reached.Commit != 9 {
+				t.Errorf("n2 absent %v: caught up at %d, %v", absent, reached.Commit, err)
 			}
-			if !o.answered("n1", time.Now().Add(-time.Second)) || o.answered("n2", time.Now().Add(-time.Second)) ||
-				o.answered("n1", time.Now()) {
+			if !o.Answered("n1", time.Now().Add(-time.Second)) || o.Answered("n2", time.Now().Add(-time.Second)) ||
+				o.Answered("n1", time.Now()) {
 				t.Error("n1 answers, and n2 does not")
 			}
 			stop()
@@ -331,4 +345,33 @@ func TestObserver_RefusedNode(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A node without anything to apply does not count as standing still, however long that lasts.
+func TestObserver_Standstill(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := observerOf(nil, "n1", "n2")
+		answer := func(node string, applied uint64) {
+			time.Sleep(time.Second)
+			o.note(node, systems.Status{Applied: applied})
+		}
+		for range 9 {
+			answer("n1", 7)
+			answer("n2", 7)
+		}
+		answer("n1", 8)
+		answer("n2", 7)
+		if lag := o.lag("n2", Recovery{}); lag.Still != 0 {
+			t.Errorf("n2 stood still for %v before there was anything to apply", lag.Still)
+		}
+		answer("n1", 9)
+		answer("n2", 7)
+		if lag := o.lag("n2", Recovery{}); lag.Still != 2*time.Second || lag.Answers != 2 {
+			t.Errorf("n2 stood still for %v by %d answers, want 2s by 2", lag.Still, lag.Answers)
+		}
+		answer("n2", 8)
+		if lag := o.lag("n2", Recovery{}); lag.Still != 0 {
+			t.Errorf("n2 has applied something, and stood still for %v", lag.Still)
+		}
+	})
 }

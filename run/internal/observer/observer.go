@@ -1,4 +1,6 @@
-package run
+// Package observer watches the nodes during a run. It knows who leads, which nodes have caught up,
+// and when a node or this machine stood still.
+package observer
 
 import (
 	"cmp"
@@ -43,27 +45,40 @@ const (
 	down  = "down" // the node does not answer
 )
 
-// observer polls every node for its role and records each change. Selectors, log lines and the
-// report use its data. No safety checker reads it.
-type observer struct {
-	system  systems.Leader // nil: the system does not report a leader, and its nodes are not polled
-	program cluster.Program
-	cluster cluster.Cluster
-	nodes   []string
-	polling polling
-	stall   time.Duration          // shortest stall that is recorded
-	absent  func(node string) bool // reports nodes that the run no longer waits for; nil: none
-	clock   clock.Clock            // of the run and its faults; watch runs both clocks
-	pace    clock.Clock            // of the clients, which do not wait for the disk
-	warn    func(format string, args ...any)
+// Log receives lines for the user.
+type Log interface {
+	Printf(format string, args ...any)
+	// Event adds the time in the history. It is called only after RecordTo.
+	Event(format string, args ...any)
+}
 
-	mu      sync.Mutex
-	record  func(history.Event) error // nil: recording has not begun
-	told    map[string]history.Role   // the last recorded role of each node
-	seen    map[string]sighting
-	led     []string              // nodes that led since recording began, the last one first
-	still   map[string]standstill // per node, since the last event of a fault, or since caughtUp began
-	changed chan struct{}         // closed and replaced after each request
+// Config says what an Observer watches.
+type Config struct {
+	System  systems.Leader // nil: the system does not report a leader, and its nodes are not polled
+	Program cluster.Program
+	Cluster cluster.Cluster
+	Nodes   []string
+	Stall   time.Duration          // shortest stall that is recorded
+	Absent  func(node string) bool // reports nodes that the run no longer waits for; nil: none
+	Hang    func() time.Duration   // how long the disk has been busy with one write; nil: it never hangs
+	Log     Log
+}
+
+// Observer polls every node for its role and records each change. Selectors, log lines and the
+// report use its data. No safety checker reads it.
+type Observer struct {
+	Config
+	Clock   clock.Clock // of the run and its faults; Watch runs both clocks
+	Pace    clock.Clock // of the clients, which do not wait for the disk
+	polling polling
+
+	mu       sync.Mutex
+	record   func(history.Event) error // nil: recording has not begun
+	recorded map[string]history.Role   // the last recorded role of each node
+	seen     map[string]sighting
+	led      []string              // nodes that led since recording began, the last one first
+	still    map[string]standstill // per node, since the last event of a fault, or since CaughtUp began
+	changed  chan struct{}         // closed and replaced after each request
 }
 
 type sighting struct {
@@ -73,69 +88,80 @@ type sighting struct {
 	leads  time.Time // when the node began to claim that it leads; zero: it does not
 }
 
-func newObserver(
-	system systems.Leader, program cluster.Program, c cluster.Cluster, nodes []string, stall time.Duration,
-) *observer {
-	return &observer{
-		system: system, program: program, cluster: c, nodes: nodes, stall: stall,
-		polling: pollingOf(system, len(nodes)),
-		clock:   clock.Clock{Hang: func() time.Duration { return 0 }},
-		told:    make(map[string]history.Role),
-		seen:    make(map[string]sighting),
-		still:   make(map[string]standstill),
-		changed: make(chan struct{}),
+// New returns an observer that has seen nothing yet.
+func New(c Config) *Observer {
+	if c.Absent == nil {
+		c.Absent = func(string) bool { return false }
+	}
+	if c.Hang == nil {
+		c.Hang = func() time.Duration { return 0 }
+	}
+	return &Observer{
+		Config:   c,
+		Clock:    clock.Clock{Hang: c.Hang},
+		polling:  pollingOf(c.System, len(c.Nodes)),
+		recorded: make(map[string]history.Role),
+		seen:     make(map[string]sighting),
+		still:    make(map[string]standstill),
+		changed:  make(chan struct{}),
 	}
 }
 
-// watch polls the nodes until ctx ends. An error comes from writing the history.
-func (o *observer) watch(ctx context.Context) error {
-	errs := make([]error, len(o.nodes)+2)
+// Present returns the nodes that the run still waits for.
+func (o *Observer) Present() []string { return slices.DeleteFunc(slices.Clone(o.Nodes), o.Absent) }
+
+// Timeout returns the time limit of one request to a node.
+func (o *Observer) Timeout() time.Duration { return o.polling.bound }
+
+// Watch polls the nodes until ctx ends. An error comes from writing the history.
+func (o *Observer) Watch(ctx context.Context) error {
+	errs := make([]error, len(o.Nodes)+2)
 	var watchers sync.WaitGroup
-	for i, node := range o.nodes {
-		if o.system != nil {
+	for i, node := range o.Nodes {
+		if o.System != nil {
 			watchers.Go(func() { errs[i] = o.watchNode(ctx, node) })
 		}
 	}
 	// If schism was not scheduled, the nodes on this machine may not have been either.
 	watchers.Go(func() {
-		errs[len(o.nodes)] = o.pace.Run(ctx, func(late time.Duration) error { return o.tellStall("", late, "") })
+		errs[len(o.Nodes)] = o.Pace.Run(ctx, func(late time.Duration) error { return o.recordStall("", late, "") })
 	})
-	watchers.Go(func() { errs[len(o.nodes)+1] = o.watchDisk(ctx) })
+	watchers.Go(func() { errs[len(o.Nodes)+1] = o.watchDisk(ctx) })
 	watchers.Wait()
 	return errors.Join(errs...)
 }
 
-// longHang is how long the disk must hang until the user hears of it.
-const longHang = time.Second
+// LongHang is how long the disk must hang until the user hears of it.
+const LongHang = time.Second
 
-// diskHung is the reason of a stall.
-const diskHung = "the disk of the run directory hung"
+// DiskHung is the reason of a stall.
+const DiskHung = "the disk of the run directory hung"
 
 // watchDisk runs the clock that waits for the disk, and records each time in which the disk hung.
 // The nodes may have hung with it: their logs, and perhaps their data, are on the same disk.
-func (o *observer) watchDisk(ctx context.Context) error {
+func (o *Observer) watchDisk(ctx context.Context) error {
 	var hung time.Duration // until now
-	err := o.clock.Run(ctx, func(time.Duration) error {
+	err := o.Clock.Run(ctx, func(time.Duration) error {
 		before := hung
-		hung = o.clock.Hang()
-		if before < longHang && hung >= longHang {
-			o.warn("! the disk of the run directory hangs; clients go on, the faults and the run last longer")
+		hung = o.Hang()
+		if before < LongHang && hung >= LongHang {
+			o.Log.Printf("! the disk of the run directory hangs; clients go on, the faults and the run last longer")
 		}
 		if hung >= before {
 			return nil
 		}
-		return o.tellStall("", before, diskHung)
+		return o.recordStall("", before, DiskHung)
 	})
-	return errors.Join(err, o.tellStall("", hung, diskHung))
+	return errors.Join(err, o.recordStall("", hung, DiskHung))
 }
 
-// tellStall records a stall that has just ended, if it was long enough. why is empty if schism or
+// recordStall records a stall that has just ended, if it was long enough. why is empty if schism or
 // the node itself stood still.
-func (o *observer) tellStall(node string, span time.Duration, why string) error {
+func (o *Observer) recordStall(node string, span time.Duration, why string) error {
 	o.mu.Lock()
 	record := o.record
 	o.mu.Unlock()
-	if record == nil || span < o.stall {
+	if record == nil || span < o.Stall {
 		return nil
 	}
 	return record(history.Event{
@@ -144,10 +170,10 @@ func (o *observer) tellStall(node string, span time.Duration, why string) error 
 	})
 }
 
-func (o *observer) watchNode(ctx context.Context, node string) error {
+func (o *Observer) watchNode(ctx context.Context, node string) error {
 	tick := time.NewTicker(o.polling.every)
 	defer tick.Stop()
-	_, costly := o.system.(systems.Costly) // its answers are slow on an idle machine, too
+	_, costly := o.System.(systems.Costly) // its answers are slow on an idle machine, too
 	asked := time.Now()                    // start of the time without an answer
 	for {
 		role := o.look(ctx, node)
@@ -155,11 +181,11 @@ func (o *observer) watchNode(ctx context.Context, node string) error {
 			return nil
 		}
 		if role.Role != down && !costly {
-			if err := o.tellStall(node, time.Since(asked), ""); err != nil {
+			if err := o.recordStall(node, time.Since(asked), ""); err != nil {
 				return err
 			}
 		}
-		if err := o.tell(node, role); err != nil {
+		if err := o.recordRole(node, role); err != nil {
 			return err
 		}
 		select {
@@ -173,8 +199,8 @@ func (o *observer) watchNode(ctx context.Context, node string) error {
 	}
 }
 
-// recordTo starts recording: first the current roles, then each change.
-func (o *observer) recordTo(record func(history.Event) error) {
+// RecordTo starts recording: first the current roles, then each change.
+func (o *Observer) RecordTo(record func(history.Event) error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.record, o.led = record, nil
@@ -182,19 +208,19 @@ func (o *observer) recordTo(record func(history.Event) error) {
 }
 
 // noteLeader adds the current leader to those that led. The caller holds the lock.
-func (o *observer) noteLeader() {
+func (o *Observer) noteLeader() {
 	if leader := leaderOf(o.fresh()); leader != "" && (len(o.led) == 0 || o.led[0] != leader) {
 		o.led = slices.DeleteFunc(o.led, func(node string) bool { return node == leader })
 		o.led = slices.Insert(o.led, 0, leader)
 	}
 }
 
-func (o *observer) tell(node string, role history.Role) error {
+func (o *Observer) recordRole(node string, role history.Role) error {
 	o.mu.Lock()
 	record := o.record
-	news := record != nil && (role != o.told[node] || o.rivalled(node, role))
+	news := record != nil && (role != o.recorded[node] || o.rivalled(node, role))
 	if news {
-		o.told[node] = role
+		o.recorded[node] = role
 	}
 	o.mu.Unlock()
 	if !news {
@@ -208,11 +234,11 @@ func (o *observer) tell(node string, role history.Role) error {
 // rivalled reports whether another node was last recorded as the leader of the same term. If so,
 // every answer of both nodes is recorded. The proof of a split brain needs them: it shows that a
 // node led all the time between two of its answers.
-func (o *observer) rivalled(node string, role history.Role) bool {
+func (o *Observer) rivalled(node string, role history.Role) bool {
 	if role.Role != leads || role.Term == 0 {
 		return false
 	}
-	for other, r := range o.told {
+	for other, r := range o.recorded {
 		if other != node && r.Role == leads && r.Term == role.Term {
 			return true
 		}
@@ -221,10 +247,10 @@ func (o *observer) rivalled(node string, role history.Role) bool {
 }
 
 // look polls one node once.
-func (o *observer) look(ctx context.Context, node string) history.Role {
+func (o *Observer) look(ctx context.Context, node string) history.Role {
 	ctx, cancel := context.WithTimeout(ctx, o.polling.bound)
 	defer cancel()
-	s, err := o.system.Status(ctx, cluster.Node{Name: node, Cluster: o.cluster})
+	s, err := o.System.Status(ctx, cluster.Node{Name: node, Cluster: o.Cluster})
 	if err != nil {
 		s.Role = history.Role{Role: down}
 	}
@@ -251,7 +277,7 @@ func (o *observer) look(ctx context.Context, node string) history.Role {
 
 // await waits until cond holds for the recent answers. Its error says what it waited for, and the
 // last answer of each node.
-func (o *observer) await(ctx context.Context, what string, cond func(map[string]sighting) bool) error {
+func (o *Observer) await(ctx context.Context, what string, cond func(map[string]sighting) bool) error {
 	for {
 		o.mu.Lock()
 		fresh := o.fresh()
@@ -269,7 +295,7 @@ func (o *observer) await(ctx context.Context, what string, cond func(map[string]
 }
 
 // fresh returns the successful answers that are recent enough to describe the present.
-func (o *observer) fresh() map[string]sighting {
+func (o *Observer) fresh() map[string]sighting {
 	fresh := make(map[string]sighting)
 	for node, s := range o.seen {
 		if s.err == nil && time.Since(s.at) < o.polling.stale {
@@ -279,11 +305,11 @@ func (o *observer) fresh() map[string]sighting {
 	return fresh
 }
 
-func (o *observer) describe() string {
+func (o *Observer) describe() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var words []string
-	for _, node := range o.nodes {
+	for _, node := range o.Nodes {
 		s, ok := o.seen[node]
 		switch {
 		case !ok:
@@ -299,7 +325,7 @@ func (o *observer) describe() string {
 }
 
 // Leader waits for a node that claims to lead. If several do, the newest claim counts.
-func (o *observer) Leader(ctx context.Context) (leader string, err error) {
+func (o *Observer) Leader(ctx context.Context) (leader string, err error) {
 	err = o.await(ctx, "a leader", func(seen map[string]sighting) bool {
 		leader = leaderOf(seen)
 		return leader != ""
@@ -308,7 +334,7 @@ func (o *observer) Leader(ctx context.Context) (leader string, err error) {
 }
 
 // LastLeaders waits until a node leads, and another one led before it.
-func (o *observer) LastLeaders(ctx context.Context) (leader, former string, err error) {
+func (o *Observer) LastLeaders(ctx context.Context) (leader, former string, err error) {
 	err = o.await(ctx, "a leader and a former leader", func(seen map[string]sighting) bool {
 		leader = leaderOf(seen)
 		i := slices.IndexFunc(o.led, func(node string) bool { return node != leader })
@@ -334,7 +360,7 @@ func leaderOf(seen map[string]sighting) (leader string) {
 
 // RegionLeader waits for a node that claims to hold the region lease. If several do, the highest
 // epoch counts.
-func (o *observer) RegionLeader(ctx context.Context) (holder string, err error) {
+func (o *Observer) RegionLeader(ctx context.Context) (holder string, err error) {
 	err = o.await(ctx, "a region leader", func(seen map[string]sighting) bool {
 		holder = ""
 		var epoch uint64
@@ -352,33 +378,33 @@ func (o *observer) RegionLeader(ctx context.Context) (holder string, err error) 
 // above Commit, because a node does not read both at the same moment.
 func (s sighting) committed() uint64 { return max(s.status.Commit, s.status.Applied) }
 
-// caughtUp waits until every node follows one leader and has applied what the leader had committed.
+// CaughtUp waits until every node follows one leader and has applied what the leader had committed.
 // If ctx ends first, or all missing nodes have exited, it returns the best state that it saw: a
 // single late answer does not mean that a node has fallen behind again.
-func (o *observer) caughtUp(ctx context.Context) (best recovery, err error) {
+func (o *Observer) CaughtUp(ctx context.Context) (best Recovery, err error) {
 	ctx, cancel := o.whileUp(ctx, func() []string {
 		o.mu.Lock()
 		defer o.mu.Unlock()
-		return o.recovery(o.fresh()).behind
+		return o.recovery(o.fresh()).Behind
 	})
 	defer cancel()
-	o.forgetStandstills()
-	best = notRecovered(o.nodes)
+	o.ForgetStandstills()
+	best = notRecovered(o.Nodes)
 	err = o.await(ctx, "every node to apply what the leader has committed", func(seen map[string]sighting) bool {
-		if r := o.recovery(seen); len(r.behind) <= len(best.behind) {
+		if r := o.recovery(seen); len(r.Behind) <= len(best.Behind) {
 			best = r
 		}
-		return len(best.behind) == 0
+		return len(best.Behind) == 0
 	})
 	return best, err
 }
 
-// answered reports whether the node has answered after that time.
-func (o *observer) answered(node string, since time.Time) bool {
-	if o.system == nil {
+// Answered reports whether the node has answered after that time.
+func (o *Observer) Answered(node string, since time.Time) bool {
+	if o.System == nil {
 		ctx, cancel := context.WithTimeout(context.Background(), o.polling.bound)
 		defer cancel()
-		return o.program.CheckReady(ctx, o.cluster, node) == nil
+		return o.Program.CheckReady(ctx, o.Cluster, node) == nil
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -389,9 +415,9 @@ func (o *observer) answered(node string, since time.Time) bool {
 // Back waits until a restarted node answers, leads or follows the leader, and has applied what the
 // leader had committed when the wait began. If the system does not report a leader, the node must
 // pass the readiness check.
-func (o *observer) Back(ctx context.Context, node string) error {
-	if o.system == nil {
-		return o.program.AwaitReady(ctx, o.cluster, node, nil)
+func (o *Observer) Back(ctx context.Context, node string) error {
+	if o.System == nil {
+		return o.Program.AwaitReady(ctx, o.Cluster, node, nil)
 	}
 	began := time.Now() // older answers may come from before the restart
 	committed, known := uint64(0), false
@@ -405,10 +431,10 @@ func (o *observer) Back(ctx context.Context, node string) error {
 	})
 }
 
-// leaders returns the current leaders for the progress line, such as "n1 t2". It is empty if the
+// Leaders returns the current leaders for the progress line, such as "n1 t2". It is empty if the
 // system does not report a leader.
-func (o *observer) leaders() string {
-	if o.system == nil {
+func (o *Observer) Leaders() string {
+	if o.System == nil {
 		return ""
 	}
 	o.mu.Lock()

@@ -1,4 +1,4 @@
-package run
+package final
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/run/internal/wait"
 	"schism/workload"
 )
 
@@ -15,18 +16,17 @@ import (
 // does. The other keys can have lost nothing. The function through returns the nodes to ask.
 // finalLooks goes on as long as it learns something new. If that ends too early, missing says what
 // it waited for.
-func (r *run) finalLooks(
+func (r *Reader) finalLooks(
 	ctx context.Context, process history.Process, through func(context.Context) ([]string, error),
 ) (looks history.Looks, missing string, err error) {
-	if r.kind().Look == nil {
+	if r.Kind.Look == nil {
 		return looks, "", nil
 	}
-	l := looker{run: r, process: process, through: through, clients: make(map[string]workload.Client),
+	l := looker{Reader: r, process: process, through: through, clients: make(map[string]workload.Client),
 		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string)}
 	defer l.close()
-	keys := r.tally.used()
-	looks.Keys = len(keys)
-	for _, key := range keys {
+	looks.Keys = len(r.Keys)
+	for _, key := range r.Keys {
 		if missing, err = l.read(ctx, key); err != nil || missing != "" {
 			return looks, missing, err
 		}
@@ -35,8 +35,8 @@ func (r *run) finalLooks(
 		}
 		looks.Read++
 	}
-	if missing, err = l.awaitMessages(ctx, keys); err != nil || missing != "" || ctx.Err() != nil {
-		looks.Read -= len(l.lacking(keys))
+	if missing, err = l.awaitMessages(ctx); err != nil || missing != "" || ctx.Err() != nil {
+		looks.Read -= len(l.lacking())
 		return looks, missing, err
 	}
 	for _, node := range slices.Sorted(maps.Keys(l.late)) {
@@ -49,7 +49,7 @@ func (r *run) finalLooks(
 
 // looker makes the final looks.
 type looker struct {
-	*run
+	*Reader
 	process  history.Process // of the next operation
 	through  func(context.Context) ([]string, error)
 	clients  map[string]workload.Client // by node
@@ -71,19 +71,19 @@ func (l *looker) read(ctx context.Context, key string) (missing string, err erro
 		return "", fmt.Errorf("final read of %s: %w", key, err)
 	}
 	if missing != "" {
-		missing = fmt.Sprintf("the final read of %s did not end, and brought nothing new for %v: %s", key, l.bounds.final,
+		missing = fmt.Sprintf("the final read of %s did not end, and brought nothing new for %v: %s", key, l.Limit,
 			missing)
-		l.log.Printf("%s", missing)
+		l.Log.Printf("%s", missing)
 	}
 	return missing, nil
 }
 
 // awaitMessages reads the queues in turn that still lack messages, until nothing new has come out
-// of any for bounds.final. Then the messages are lost, which the checker proves.
-func (l *looker) awaitMessages(ctx context.Context, keys []string) (missing string, err error) {
-	for news := time.Now(); len(l.lacking(keys)) > 0 && pause(ctx, finalPoll); {
-		seen, last := len(l.seen), time.Since(news) > l.bounds.final
-		for _, key := range l.lacking(keys) {
+// of any for Limit. Then the messages are lost, which the checker proves.
+func (l *looker) awaitMessages(ctx context.Context) (missing string, err error) {
+	for news := time.Now(); len(l.lacking()) > 0 && wait.For(ctx, finalPoll); {
+		seen, last := len(l.seen), time.Since(news) > l.Limit
+		for _, key := range l.lacking() {
 			if missing, err = l.read(ctx, key); err != nil || missing != "" {
 				return missing, err
 			}
@@ -99,10 +99,9 @@ func (l *looker) awaitMessages(ctx context.Context, keys []string) (missing stri
 
 // look reads one key. A key whose reads remove what they return is read until nothing is left.
 func (l *looker) look(ctx context.Context, key string) (missing string, err error) {
-	kind := l.kind()
 	for again := false; ctx.Err() == nil; again = true {
 		why, empty := "no node answered", false
-		bounded, cancel := context.WithTimeout(ctx, l.bounds.final)
+		bounded, cancel := context.WithTimeout(ctx, l.Limit)
 		nodes, err := l.through(bounded)
 		cancel()
 		if err != nil {
@@ -119,13 +118,13 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 			if err != nil {
 				return "", err
 			}
-			if !inTime && !kind.Drains {
+			if !inTime && !l.Kind.Drains {
 				late = append(late, node)
 			}
 			switch {
 			case a.Kind != history.OK && !a.IsMalformed():
 				why = fmt.Sprintf("%s: %s", node, a.Error)
-			case a.Kind == history.OK && kind.Drains && !history.IsNil(a.Value):
+			case a.Kind == history.OK && l.Kind.Drains && !history.IsNil(a.Value):
 				taken = true
 				if id := key + " " + history.Text(a.Value); !l.seen[id] {
 					l.seen[id], l.progress = true, time.Now()
@@ -134,7 +133,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 				empty = true
 			}
 		}
-		quiet := time.Since(l.progress) > l.bounds.final
+		quiet := time.Since(l.progress) > l.Limit
 		switch {
 		case empty && !taken:
 			l.progress = time.Now()
@@ -147,7 +146,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 		case quiet:
 			return why, nil
 		case !taken:
-			pause(ctx, finalPoll)
+			wait.For(ctx, finalPoll)
 		}
 	}
 	return "", nil
@@ -155,15 +154,15 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 
 // ask reads a key through a node. An answer is in time even if it is a refusal.
 func (l *looker) ask(ctx context.Context, node, key string) (a workload.Answer, inTime bool, err error) {
-	a, took, err := l.finalLook(ctx, l.clients, node, l.process, l.kind().Look(key))
+	a, took, err := l.finalLook(ctx, l.clients, node, l.process, l.Kind.Look(key))
 	l.process++
-	inTime = a.Kind == history.OK || took < l.s.Workload.Timeout
+	inTime = a.Kind == history.OK || took < l.Timeout
 	l.heard[node] = l.heard[node] || inTime
 	return a, inTime, err
 }
 
 // lookLate reads the keys once more for which a node did not answer in time. A node that has never
-// done so gets bounds.final for its first answer.
+// done so gets Limit for its first answer.
 func (l *looker) lookLate(ctx context.Context, node string) (missing string, err error) {
 	began := time.Now()
 	for _, key := range l.late[node] {
@@ -172,34 +171,34 @@ func (l *looker) lookLate(ctx context.Context, node string) (missing string, err
 			if a, inTime, err = l.ask(ctx, node, key); err != nil {
 				return "", err
 			}
-			if !l.heard[node] && time.Since(began) > l.bounds.final {
-				return fmt.Sprintf("%s answered none of the last reads within %v: %s", node, l.bounds.final, a.Error), nil
+			if !l.heard[node] && time.Since(began) > l.Limit {
+				return fmt.Sprintf("%s answered none of the last reads within %v: %s", node, l.Limit, a.Error), nil
 			}
 		}
 	}
 	return "", nil
 }
 
-// lacking returns those of the keys out of which messages must still come.
-func (r *run) lacking(keys []string) []string {
-	d, ok := r.generator.(workload.Deliverer)
-	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !ok || d.Undelivered(key) == 0 })
+// lacking returns the keys out of which messages must still come.
+func (r *Reader) lacking() []string {
+	d, ok := r.Generator.(workload.Deliverer)
+	return slices.DeleteFunc(slices.Clone(r.Keys), func(key string) bool { return !ok || d.Undelivered(key) == 0 })
 }
 
 // finalLook asks through the client of the node, which is replaced after a failure. took does not
 // count the start of a new client.
-func (r *run) finalLook(
+func (r *Reader) finalLook(
 	ctx context.Context, clients map[string]workload.Client, node string, p history.Process, op workload.Op,
 ) (a workload.Answer, took time.Duration, err error) {
 	if clients[node] == nil {
-		clients[node] = r.dial(node)
+		clients[node] = r.Dial(node)
 	}
 	workload.Prepare(ctx, clients[node])
-	op.Model, op.Size = r.kind().Model, r.s.Workload.ValueSize
+	op.Model, op.Size = r.Kind.Model, r.ValueSize
 	began := time.Now()
-	a, err = workload.Do(r.rec, clients[node], p, node, op, r.s.Workload.Timeout)
+	a, err = workload.Do(r.Recorder, clients[node], p, node, op, r.Timeout)
 	took = time.Since(began)
-	if d, ok := r.generator.(workload.Deliverer); ok {
+	if d, ok := r.Generator.(workload.Deliverer); ok {
 		d.Done(op, a)
 	}
 	if a.Kind != history.OK {

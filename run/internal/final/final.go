@@ -1,0 +1,274 @@
+// Package final makes the last reads of a run, when all faults are over. They show what the system
+// has kept.
+package final
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"schism/cluster"
+	"schism/history"
+	"schism/run/internal/observer"
+	"schism/run/internal/wait"
+	"schism/systems"
+	"schism/workload"
+)
+
+// settledPoll is the interval at which a node is asked whether the nodes agree.
+const settledPoll = 500 * time.Millisecond
+
+// finalPoll is the interval at which final reads are repeated until the states of the nodes can be
+// compared.
+const finalPoll = 100 * time.Millisecond
+
+// Reader makes the last reads of one run.
+type Reader struct {
+	System   systems.System // it may be a systems.State, and a systems.Settling
+	Observer *observer.Observer
+	Recorder workload.Recorder
+	Log      observer.Log
+	Report   func(cluster.Incident)
+	// QuorumLost reports whether so many nodes have exited that no majority is left.
+	QuorumLost func(context.Context) bool
+
+	Recover time.Duration // limit for the nodes to catch up
+	Limit   time.Duration // for states that can be compared; also for reads that bring nothing new
+
+	Kind      workload.Kind
+	Generator workload.Generator
+	Keys      []string // that clients have used
+	Reused    bool     // the cluster also holds the keys of earlier runs
+	Dial      func(node string) workload.Client
+	Timeout   time.Duration // of one operation
+	ValueSize int
+}
+
+func (r *Reader) node(name string) cluster.Node {
+	return cluster.Node{Name: name, Cluster: r.Observer.Cluster}
+}
+
+// Read waits for the nodes to catch up. Then it reads each node's own state, if the system shows
+// it, and each key once more; process is the first number that is free. If the system does not
+// recover, that is recorded and is not an error: the checkers decide what they still can. If ctx
+// ends, so do the waits and the reads. An error comes from writing the history.
+func (r *Reader) Read(ctx context.Context, process history.Process) error {
+	alive, cancel := context.WithCancelCause(ctx) // ends when the majority is lost: nothing starts nodes from here on
+	defer cancel(nil)
+	go wait.Once(alive, func() bool { return r.QuorumLost(alive) }, func() { cancel(errTooFewLeft) })
+	slow := time.AfterFunc(wait.Long, func() {
+		r.Log.Printf("waiting until all nodes have recovered, %v at most", r.Recover)
+	})
+	defer slow.Stop()
+	limit := time.Now().Add(r.Recover)
+	left := func() time.Duration { return max(time.Until(limit), r.Limit) }
+	system, shows := r.System.(systems.State)
+	if !shows {
+		r.readyAgain(alive)
+		if !r.settled(alive, left()) {
+			return nil
+		}
+		slow.Stop()
+		return r.lookThroughAll(alive, process)
+	}
+	reached, err := r.recovered(alive)
+	if err != nil || !r.settled(alive, left()) || cutShort(alive) {
+		return err
+	}
+	slow.Stop()
+	if process, err = r.finalStates(ctx, system, process, reached); err != nil {
+		return err
+	}
+	if alive.Err() != nil {
+		return nil // there will be no leader to ask
+	}
+	_, missing, err := r.finalLooks(alive, process, func(ctx context.Context) ([]string, error) {
+		leader, err := r.Observer.Leader(ctx)
+		return []string{leader}, err
+	})
+	if r.Kind.Drains { // the states of the nodes do not show what is lost
+		r.notLookedAt(missing)
+	}
+	return err
+}
+
+// errTooFewLeft ends the waits for a cluster that has lost its majority for good.
+var errTooFewLeft = errors.New("too many nodes are down")
+
+// cutShort reports whether an interrupt has ended a wait, which then proves nothing.
+func cutShort(ctx context.Context) bool {
+	return ctx.Err() != nil && !errors.Is(context.Cause(ctx), errTooFewLeft)
+}
+
+// notReady is the incident of a cluster that does not serve, although all faults are over. Nothing
+// is known about its data.
+const notReady cluster.IncidentKind = "not-ready"
+
+// readyAgain waits until the cluster is as ready as it was when the run began.
+func (r *Reader) readyAgain(ctx context.Context) {
+	bounded, cancel := context.WithTimeout(ctx, r.Recover)
+	defer cancel()
+	state, err := r.Observer.AwaitReady(bounded)
+	if cutShort(ctx) {
+		if err != nil {
+			r.Log.Printf("! not every node had recovered: %v", err)
+		}
+		return
+	}
+	if err != nil {
+		what := "the cluster did not become ready again after the last fault: " + err.Error()
+		r.Report(cluster.Incident{Kind: notReady, What: what})
+		return
+	}
+	r.Log.Event("after the last fault %s", state)
+}
+
+// settled waits until the nodes agree again, if the system can report that. If it returns false,
+// the states of the nodes prove nothing: they are not read, and the run cannot be valid.
+func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
+	system, knows := r.System.(systems.Settling)
+	if !knows {
+		return true
+	}
+	bounded, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	for _, node := range r.Observer.Present() {
+		missing := errors.New("no answer in time")
+		for {
+			err := system.Settled(bounded, r.node(node))
+			if err == nil {
+				break
+			}
+			if bounded.Err() == nil {
+				missing = err
+			}
+			exited := r.Observer.Exited(bounded, node)
+			if !exited && wait.For(bounded, settledPoll) {
+				continue
+			}
+			if cutShort(ctx) {
+				return false
+			}
+			what := fmt.Sprintf("the nodes did not agree within %v after the last fault: %v", r.Recover, missing)
+			if exited {
+				what = "cannot agree with the other nodes: " + observer.ErrGone.Error()
+			}
+			r.Report(cluster.Incident{Node: node, Kind: notReady, What: what})
+			return false
+		}
+	}
+	return true
+}
+
+// lookThroughAll reads every key through every node, and records how many keys it read. A run ends
+// with it if the system does not show the state of a node.
+func (r *Reader) lookThroughAll(ctx context.Context, process history.Process) error {
+	nodes := slices.DeleteFunc(r.Observer.Present(), func(node string) bool { return r.Observer.Exited(ctx, node) })
+	read, missing, err := r.finalLooks(ctx, process, func(context.Context) ([]string, error) { return nodes, nil })
+	if err != nil {
+		return err
+	}
+	r.notLookedAt(missing)
+	_, err = r.Recorder.Record(history.Event{
+		Process: history.Observer, Kind: history.Info, F: history.FinalLooks, Value: history.Encode(read),
+	})
+	return err
+}
+
+// recovered waits until the nodes have caught up, and records those that have not. An error comes
+// from writing the history.
+func (r *Reader) recovered(ctx context.Context) (observer.Recovery, error) {
+	bounded, cancel := context.WithTimeout(ctx, r.Recover)
+	defer cancel()
+	began := time.Now()
+	reached, err := r.Observer.CaughtUp(bounded)
+	switch {
+	case err == nil:
+		r.Log.Event("all nodes have caught up after %v", time.Since(began).Round(time.Millisecond))
+		return reached, nil
+	case cutShort(ctx):
+		return reached, nil
+	case ctx.Err() != nil:
+		r.Log.Event("the cluster cannot recover: too many nodes are down")
+		return reached, nil
+	case reached.Leader == "":
+		r.Log.Printf("the cluster did not recover within %v: %v", r.Recover, err)
+		return reached, nil
+	}
+	return reached, r.Observer.RecordLags(ctx, reached)
+}
+
+// finalStates reads the nodes until all that have caught up answer at the same applied index,
+// because only then can their states be compared. It gives up after Limit.
+func (r *Reader) finalStates(
+	ctx context.Context, system systems.State, process history.Process, reached observer.Recovery,
+) (history.Process, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.Limit)
+	defer cancel()
+	for {
+		applied := make(map[uint64]bool)
+		missing := 0
+		nodes := r.Observer.Present()
+		for _, node := range nodes {
+			state, ok, err := r.finalState(ctx, system, process, node, reached.Commit)
+			if err != nil {
+				return process, err
+			}
+			process++
+			if ok {
+				applied[state.Applied] = true
+			} else if !slices.Contains(reached.Behind, node) {
+				missing++
+			}
+		}
+		comparable := missing == 0 && len(applied) == 1
+		if comparable || reached.Commit == observer.Never { // more reads would not help nodes that cannot catch up
+			return process, nil
+		}
+		if !wait.For(ctx, finalPoll) {
+			r.Log.Printf("final reads: %d of %d nodes did not answer, the others at %d different indexes", missing, len(nodes),
+				len(applied))
+			return process, nil
+		}
+	}
+}
+
+// finalState reads the state of one node. The read is ok only if the node has applied the log up to
+// commit: a node that lags holds old values, although it has not lost any.
+func (r *Reader) finalState(
+	ctx context.Context, system systems.State, p history.Process, node string, commit uint64,
+) (history.FinalState, bool, error) {
+	e := history.Event{Process: p, Kind: history.Invoke, F: history.FinalRead, Node: node}
+	if _, err := r.Recorder.Record(e); err != nil {
+		return history.FinalState{}, false, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, max(r.Timeout, r.Observer.Timeout()))
+	defer cancel()
+	state, err := system.State(ctx, r.node(node))
+	if r.Reused { // the other keys are those of earlier runs
+		own := r.Generator.Keys()
+		maps.DeleteFunc(state.State, func(key string, _ history.Value) bool { return !slices.Contains(own, key) })
+	}
+	switch {
+	case err != nil:
+		e.Kind, e.Error = history.Fail, err.Error()
+	case state.Applied < commit:
+		e.Kind, e.Error = history.Fail, fmt.Sprintf("the node has not caught up: it has applied the log up to %d",
+			state.Applied)
+	default:
+		e.Kind, e.Value = history.OK, history.Encode(state)
+	}
+	_, err = r.Recorder.Record(e)
+	return state, e.Kind == history.OK, err
+}
+
+// notLookedAt records why the final looks did not come to their end. Nothing is missing if it is
+// empty.
+func (r *Reader) notLookedAt(missing string) {
+	if missing != "" {
+		r.Report(cluster.Incident{Kind: notReady, What: missing})
+	}
+}

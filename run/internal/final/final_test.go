@@ -1,0 +1,79 @@
+package final
+
+import (
+	"context"
+	"errors"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/cluster"
+	"schism/run/internal/observer"
+	"schism/systems"
+)
+
+// listening is a cluster of running nodes in which n1 has an address, and n2 has none.
+type listening struct {
+	cluster.Cluster
+	n1 string
+}
+
+func (c listening) Address(node, _ string) string { return map[string]string{"n1": c.n1}[node] }
+
+func (listening) State(context.Context, string) (cluster.State, error) { return cluster.Running, nil }
+
+// unready returns a Reader whose node n1 accepts connections and whose n2 does not, and the
+// incidents that it has reported.
+func unready(t *testing.T) (*Reader, *[]cluster.Incident) {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	var incidents []cluster.Incident
+	return &Reader{
+		Observer: observer.New(observer.Config{
+			Program: cluster.Program{Ports: []cluster.Port{{Name: cluster.ClientPort}}},
+			Cluster: listening{n1: l.Addr().String()}, Nodes: []string{"n1", "n2"},
+		}),
+		Log: unrecorded{}, Recover: 50 * time.Millisecond,
+		Report: func(i cluster.Incident) { incidents = append(incidents, i) },
+	}, &incidents
+}
+
+// The state of such a node is unknown, so the run must not be valid.
+func TestReader_NodeNotReadyAgain(t *testing.T) {
+	r, incidents := unready(t)
+	r.readyAgain(t.Context())
+	if len(*incidents) != 1 ||
+		!strings.Contains((*incidents)[0].What, "n2: not ready yet: port client accepts no connection") {
+		t.Errorf("incidents: %v", *incidents)
+	}
+}
+
+// quarrel is a system whose nodes disagree, unless reason is nil.
+type quarrel struct {
+	systems.System
+	reason error
+}
+
+func (q quarrel) Settled(context.Context, cluster.Node) error { return q.reason }
+
+// While the nodes disagree, their states prove nothing. They are not read, and the run cannot be
+// valid.
+func TestReader_NodesDisagree(t *testing.T) {
+	r, incidents := unready(t)
+	r.System = quarrel{}
+	if !r.settled(t.Context(), time.Minute) {
+		t.Error("the nodes agree, but the run does not believe it")
+	}
+	r.System = quarrel{reason: errors.New("n2 is 7 entries behind")}
+	if r.settled(t.Context(), r.Recover) {
+		t.Error("the nodes disagree, and the run does not notice it")
+	}
+	if len(*incidents) != 1 || !strings.Contains((*incidents)[0].What, "n2 is 7 entries behind") {
+		t.Errorf("incidents: %v", *incidents)
+	}
+}

@@ -1,0 +1,167 @@
+package final
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/history"
+	"schism/workload"
+)
+
+// unrecorded is a Recorder and a Log that drop everything.
+type unrecorded struct{}
+
+func (unrecorded) Record(e history.Event) (history.Event, error) { return e, nil }
+func (unrecorded) Printf(string, ...any)                         {}
+func (unrecorded) Event(string, ...any)                          {}
+
+// readerOf returns a Reader for the keys of a workload.
+func readerOf(name string, dial func(string) workload.Client, limit time.Duration, keys ...string) *Reader {
+	kind, _ := workload.Find(name)
+	return &Reader{
+		Recorder: unrecorded{}, Log: unrecorded{}, Limit: limit, Kind: kind, Keys: keys, Dial: dial,
+		Timeout: 50 * time.Millisecond,
+	}
+}
+
+// outlet is a driver of a queue. next returns the answer to a dequeue.
+type outlet struct {
+	next func(asked int) workload.Answer
+	n    int
+	keys string // in the order in which they were asked for
+}
+
+func (o *outlet) dial(string) workload.Client { return o }
+func (o *outlet) Close()                      {}
+func (o *outlet) Do(_ context.Context, op workload.Op) workload.Answer {
+	o.keys += op.Key
+	o.n++
+	return o.next(o.n)
+}
+
+// A queue is emptied as long as it has something new, and its end has a reason.
+func TestFinalLooks_EmptiesQueue(t *testing.T) {
+	const limit = 300 * time.Millisecond
+	message := func(n int) workload.Answer { return workload.Answer{Kind: history.OK, Value: history.Int(int64(n))} }
+	empty := workload.Answer{Kind: history.OK, Value: history.Nil}
+	for name, c := range map[string]struct {
+		next    func(asked int) workload.Answer
+		sent    bool // message 1 was acknowledged, and the system may deliver it late
+		asked   int  // at least
+		missing string
+	}{
+		"longer than the limit": {next: func(n int) workload.Answer {
+			if n > 20 {
+				return empty
+			}
+			time.Sleep(limit / 10)
+			return message(n)
+		}, asked: 21},
+		"no answer": {next: func(int) workload.Answer {
+			return workload.Answer{Kind: history.Fail, Error: "no quorum"}
+		}, asked: 2, missing: "the final read of x did not end, and brought nothing new for 300ms: n1: no quorum"},
+		"the same again and again": {next: func(int) workload.Answer {
+			time.Sleep(time.Millisecond)
+			return message(7)
+		}, asked: 2, missing: "returns the same messages again and again"},
+		"a late message": {next: func(n int) workload.Answer {
+			if n == 2 {
+				return message(1)
+			}
+			return empty
+		}, sent: true, asked: 3},
+		"a lost message": {next: func(int) workload.Answer { return empty }, sent: true, asked: 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				driver := &outlet{next: c.next}
+				r := readerOf("queue", driver.dial, limit, "x")
+				if c.sent {
+					r.Generator = workload.NewBroker(workload.Options{Keys: 1})
+					r.Generator.Done(workload.Op{F: history.Enqueue, Key: "x", Value: history.Int(1)}, message(1))
+				}
+				looks, missing, err := r.finalLooks(t.Context(), 1,
+					func(context.Context) ([]string, error) { return []string{"n1"}, nil })
+				if err != nil || !strings.Contains(missing, c.missing) || (missing == "") != (looks.Read == 1) ||
+					(missing == "") != (c.missing == "") || driver.n < c.asked {
+					t.Errorf("%+v after %d dequeues, missing %q, error %v", looks, driver.n, missing, err)
+				}
+			})
+		})
+	}
+}
+
+// The time for late messages runs for all queues together, and not for one after the other.
+func TestFinalLooks_QueuesInTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ok := workload.Answer{Kind: history.OK, Value: history.Nil}
+		driver := &outlet{next: func(int) workload.Answer { return ok }}
+		r := readerOf("queue", driver.dial, 300*time.Millisecond, "x", "y")
+		r.Generator = workload.NewBroker(workload.Options{Keys: 2})
+		for i, key := range r.Keys {
+			r.Generator.Done(workload.Op{F: history.Enqueue, Key: key, Value: history.Int(int64(i))}, ok)
+		}
+		looks, missing, err := r.finalLooks(t.Context(), 1,
+			func(context.Context) ([]string, error) { return []string{"n1"}, nil })
+		if err != nil || missing != "" || looks.Read != 2 || !strings.HasPrefix(driver.keys, "xyxy") {
+			t.Errorf("%+v after dequeues from %s, missing %q, error %v", looks, driver.keys, missing, err)
+		}
+	})
+}
+
+// mute is a driver whose clients of n2 get no answer for a while, or for ever if wakes is 0.
+type mute struct {
+	wakes int // the attempt at n2 that is answered first
+	asked map[string]int
+}
+
+func (m *mute) dial(node string) workload.Client { return muteClient{m, node} }
+func (m *mute) Close()                           {}
+
+type muteClient struct {
+	*mute
+	node string
+}
+
+func (c muteClient) Do(ctx context.Context, op workload.Op) workload.Answer {
+	c.asked[c.node]++
+	if c.node == "n2" && (c.wakes == 0 || c.asked["n2"] < c.wakes) {
+		<-ctx.Done()
+		return workload.Answer{Kind: history.Fail, Error: "no answer"}
+	}
+	return workload.Answer{Kind: history.OK, Value: history.Nil}
+}
+
+// A node without answers delays the run only once, and is no part of a valid run. If it answers in
+// the end, all its keys are read.
+func TestFinalLooks_SilentNode(t *testing.T) {
+	for name, c := range map[string]struct {
+		wakes   int
+		missing string
+	}{
+		"for ever":    {0, "n2 answered none of the last reads within 2s: no answer"},
+		"for a while": {4, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				driver := &mute{wakes: c.wakes, asked: make(map[string]int)}
+				r := readerOf("register", driver.dial, 2*time.Second)
+				for i := range 50 {
+					r.Keys = append(r.Keys, fmt.Sprint("k", i))
+				}
+				looks, missing, err := r.finalLooks(t.Context(), 1,
+					func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
+				if err != nil || missing != c.missing || looks.Read != 50 || driver.asked["n1"] != 50 {
+					t.Errorf("%+v, missing %q, error %v, asked %v", looks, missing, err, driver.asked)
+				}
+				if late := driver.asked["n2"]; c.wakes > 0 && late != 50+c.wakes-1 || late > 53 {
+					t.Errorf("n2 was asked %d times", late)
+				}
+			})
+		})
+	}
+}

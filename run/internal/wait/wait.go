@@ -1,0 +1,33 @@
+// Package wait has the waits that the parts of a run share. They use the system's time, and not the
+// clock of the run, which stands still during a stall.
+package wait
+
+import (
+	"context"
+	"time"
+)
+
+// Long is how long a run waits for its nodes before it says so.
+const Long = 5 * time.Second
+
+// For waits for span. It returns false if ctx ends first.
+func For(ctx context.Context, span time.Duration) bool {
+	timer := time.NewTimer(span)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-timer.C:
+		return true
+	}
+}
+
+// Once calls act when cond holds, which it checks four times a second. It gives up when ctx ends.
+func Once(ctx context.Context, cond func() bool, act func()) {
+	for For(ctx, 250*time.Millisecond) {
+		if cond() && ctx.Err() == nil {
+			act()
+			return
+		}
+	}
+}
