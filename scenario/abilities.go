@@ -8,7 +8,6 @@ import (
 	"schism/nemesis"
 	"schism/systems"
 	"schism/systems/commands"
-	"schism/systems/compose"
 )
 
 // What systems without an optional ability do not do, in words.
@@ -44,18 +43,14 @@ func (s *Scenario) wayOut(missing, otherwise string) string {
 	return "write " + field + ": COMMAND under cluster, or " + otherwise
 }
 
-// checkRuntime reports a program that the runtime cannot run. It replaces auto by docker if only
-// containers can run the program.
+// checkRuntime reports a program that the runtime cannot run.
 func (s *Scenario) checkRuntime(d *strictyaml.Document) {
-	runtime := &s.Cluster.Runtime
-	why := s.Cluster.Options.Program("schism").NeedsContainers()
-	switch {
-	case why == nil:
-	case *runtime == "process" && s.Cluster.Options.Program("schism").InContainer():
+	runtime, program := &s.Cluster.Runtime, s.Cluster.Options.Program("schism")
+	switch why := program.NeedsContainers(); {
+	case why == nil || *runtime != "process":
+	case program.InContainer():
 		d.Errorf("runtime: docker", []any{runtime, &s.Cluster}, "the system %s only runs in containers", s.Cluster.Name())
-	case *runtime == AutoRuntime:
-		*runtime = "docker"
-	case *runtime == "process":
+	default:
 		d.Errorf("write runtime: docker, or let a binary take its ports from templates: ports: [client, peer]",
 			[]any{runtime, &s.Cluster}, "%v", why)
 	}
@@ -73,8 +68,9 @@ func (s *Scenario) checkAbilities(d *strictyaml.Document) {
 	_, leader := s.Cluster.Options.(systems.Leader)
 	_, logged := s.Cluster.Options.(systems.Logged)
 	views := s.Cluster.Options.Program("schism").Sketch(s.Nodes())
-	if p, ok := commands.Without(s.Cluster.Options).(*compose.Project); ok && s.Nemesis.OnDisk() {
-		p.CheckDisks(d)
+	system, _ := s.Cluster.external()
+	if file, ok := system.(composed); ok && s.Nemesis.OnDisk() {
+		file.CheckDisks(d)
 	}
 	region, regional := s.Cluster.Options.(systems.Regional)
 	s.Nemesis.Each(func(step *nemesis.Step) {

@@ -3,9 +3,9 @@ package scenario
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -70,7 +70,7 @@ type ClientSpec struct {
 	usual    bool       // the system's own driver, with its usual settings
 }
 
-// DecodeYAML reads the driver's name. Its options are read by choose, when the system is known.
+// DecodeYAML reads the driver's name. chooseDriver reads its options, when the system is known.
 func (c *ClientSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 	fields := d.Fields(n)
 	if i := slices.IndexFunc(fields, func(f strictyaml.Field) bool { return f.Key.Value == "exec" }); i >= 0 {
@@ -106,8 +106,8 @@ func (c *ClientSpec) decodeProgram(n *yaml.Node, fields []strictyaml.Field, d *s
 	c.Options = program
 }
 
-// choose finds the driver, and reads its options.
-func (c *ClientSpec) choose(system string, d *strictyaml.Document) {
+// chooseDriver finds the driver, and reads its options.
+func (c *ClientSpec) chooseDriver(system string, d *strictyaml.Document) {
 	if _, program := c.Options.(*exec.Driver); program {
 		return
 	}
@@ -137,9 +137,6 @@ func (c *ClientSpec) choose(system string, d *strictyaml.Document) {
 	if c.written != nil {
 		d.Value(c.written, c.Options)
 	}
-	if checker, can := c.Options.(clients.Checker); can {
-		checker.Check(d)
-	}
 	c.usual = c.Driver == system && reflect.DeepEqual(c.Options, all[i].New())
 }
 
@@ -165,21 +162,49 @@ func (c ClientSpec) MarshalYAML() (any, error) {
 	}{c.Driver, c.Options, c.Port}, nil
 }
 
-// checkProgram completes a client program, so that the scenario means the same when a run has
-// written it elsewhere, and reports what programs cannot do. folder is that of the scenario.
-func (s *Scenario) checkProgram(folder string, d *strictyaml.Document) {
+// clientPort returns the number of the port for clients, or 0, and the field that has it. A client
+// program can give a number only for a compose file, in which ports have no names.
+func (s *Scenario) clientPort() (number int, at any) {
+	system, _ := s.Cluster.external()
+	_, numbered := system.(composed)
+	if program, ok := s.Client.Options.(*exec.Driver); ok && numbered {
+		number, _ = strconv.Atoi(program.Port) // checkProgram reports an unknown name
+		return number, &program.Port
+	}
+	return s.Client.Port, &s.Client.Port
+}
+
+// checkPort reports a port for clients that is invalid, or that the system does not need.
+func (s *Scenario) checkPort(d *strictyaml.Document) {
+	_, needed := s.Cluster.external()
+	switch port, at := s.clientPort(); {
+	case port < 0 || port > 65535:
+		d.Errorf("1 to 65535", []any{at, &s.Client}, "invalid port %d", port)
+	case port != 0 && !needed:
+		d.Errorf("leave it out", []any{at, &s.Client}, "schism knows the port of the system %s", s.Cluster.Name())
+	}
+}
+
+func (s *Scenario) checkDriver(d *strictyaml.Document) {
+	if driver, can := s.Client.Options.(clients.Checker); can {
+		driver.Check(d)
+	}
+}
+
+// checkProgram reports a client program without a port, and what programs cannot do.
+func (s *Scenario) checkProgram(d *strictyaml.Document) {
 	program, ok := s.Client.Options.(*exec.Driver)
 	if !ok {
 		return
 	}
-	if !filepath.IsAbs(program.Dir) {
-		dir, err := filepath.Abs(filepath.Join(folder, program.Dir))
-		if err != nil {
-			d.Errorf("write an absolute path", []any{&program.Dir, &s.Client}, "dir: %v", err)
-		}
-		program.Dir = dir
+	switch names := s.Cluster.portNames(); {
+	case program.Port == "":
+		d.Errorf("write port: NAME", []any{program, &s.Client},
+			"the ports of the nodes are %s: which one do client programs use?", strings.Join(names, ", "))
+	case !slices.Contains(names, program.Port):
+		d.Errorf(strictyaml.DidYouMean(program.Port, names), []any{&program.Port, program, &s.Client},
+			"the nodes have no port %q", program.Port)
 	}
-	s.choosePort(program, d)
 	program.CheckEnv(s.Nodes(), d)
 	const hint = "write none, or use a driver that has sessions"
 	if s.Workload.Retry == workload.RetrySame {
@@ -190,28 +215,6 @@ func (s *Scenario) checkProgram(folder string, d *strictyaml.Document) {
 		if a.Retry == string(workload.RetrySame) {
 			d.Errorf(hint, []any{&a.Retry, a}, "client programs have no sessions, which retry: %s needs", a.Retry)
 		}
-	}
-}
-
-// choosePort finds the port for clients: the only one, or the one with the usual name.
-func (s *Scenario) choosePort(program *exec.Driver, d *strictyaml.Document) {
-	var names []string
-	for _, p := range s.Cluster.Options.Program("schism").Ports {
-		names = append(names, p.Name)
-	}
-	switch {
-	case program.Port != "" && !slices.Contains(names, program.Port):
-		d.Errorf(strictyaml.DidYouMean(program.Port, names), []any{&program.Port, program, &s.Client},
-			"the nodes have no port %q", program.Port)
-	case program.Port != "":
-	case slices.Contains(names, cluster.ClientPort):
-		program.Port = cluster.ClientPort
-	case len(names) == 1:
-		program.Port = names[0]
-	default:
-		d.Errorf("write port: NAME", []any{program, &s.Client},
-			"the ports of the nodes are %s: which one do client programs use?",
-			strings.Join(names, ", "))
 	}
 }
 

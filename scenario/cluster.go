@@ -3,7 +3,6 @@ package scenario
 import (
 	"cmp"
 	"errors"
-	"regexp"
 	"slices"
 
 	"gopkg.in/yaml.v3"
@@ -25,31 +24,70 @@ type ClusterSpec struct {
 	Nodes      int
 	System     string         // a name of Systems; empty: the scenario itself describes a program
 	Options    systems.System // its settings
+
+	selection *selection // until findPods has found the pods
 }
 
-// DecodeYAML reads the cluster; the options depend on the system, wherever they stand. Without a
-// system, the settings of a program stand beside the other fields.
-func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
-	if c.decodeCompose(n, d) || c.decodePods(n, d) {
-		return
+// external is a system that is described elsewhere: in a compose file, or in Kubernetes. Its nodes
+// have names of their own, and the scenario gives the port for clients.
+type external interface {
+	NodeNames() []string
+	SetPort(port int)
+}
+
+// composed is an external system with a compose file.
+type composed interface {
+	Load(d *strictyaml.Document)
+	CheckDisks(d *strictyaml.Document)
+}
+
+func (c *ClusterSpec) external() (external, bool) {
+	system, ok := commands.Without(c.Options).(external)
+	return system, ok
+}
+
+// sized reports whether the number of nodes is valid.
+func (c *ClusterSpec) sized() bool { return c.Nodes >= 1 && c.Nodes <= MaxNodes }
+
+func (c *ClusterSpec) portNames() (names []string) {
+	for _, p := range c.Options.Program("schism").Ports {
+		names = append(names, p.Name)
 	}
-	var options, system *yaml.Node
+	return names
+}
+
+// The fields of a cluster with an external system.
+var (
+	composeFields = []string{"runtime", "compose", "nodes", "allow", "empty", "leader", "state", "settled", "setup"}
+	podsFields    = []string{"runtime", "kubernetes", "leader", "state", "settled", "setup"}
+)
+
+// DecodeYAML reads the cluster. A system that schism knows has its settings under options. A
+// compose file, pods and a program have theirs beside the other fields.
+func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
+	ofCompose := field(n, "compose") != nil
+	ofPods := !ofCompose && field(field(n, "kubernetes"), "pods") != nil
+	var options, system, selector *yaml.Node
 	var version strictyaml.Field
-	own := &yaml.Node{Kind: yaml.MappingNode, Tag: n.Tag, Line: n.Line, Column: n.Column} // of a program
+	own := &yaml.Node{Kind: yaml.MappingNode, Tag: n.Tag, Line: n.Line, Column: n.Column} // the settings beside
 	for _, f := range d.Fields(n) {
-		switch f.Key.Value {
-		case "runtime":
+		switch key := f.Key.Value; {
+		case ofCompose && !slices.Contains(composeFields, key):
+			d.Unknown(f.Key, "field of a cluster with a compose file", composeFields)
+		case ofPods && !slices.Contains(podsFields, key):
+			d.Unknown(f.Key, "field of a cluster with pods", podsFields)
+		case key == "runtime":
 			d.Value(f.Value, &c.Runtime)
-		case "kubernetes":
-			d.Value(f.Value, &c.Kubernetes)
-		case "nodes":
+		case key == "kubernetes":
+			selector = c.decodePlace(f.Value, d)
+		case key == "nodes" && !ofCompose:
 			d.Value(f.Value, &c.Nodes)
-		case "system", "target": // target: its name in older recorded runs
+		case key == "system" || key == "target": // target: its name in older recorded runs
 			system = f.Value
 			d.Value(f.Value, &c.System)
-		case "options":
+		case key == "options":
 			options = f.Value
-		case "version":
+		case key == "version":
 			version = f
 		default:
 			own.Content = append(own.Content, f.Key, f.Value)
@@ -58,10 +96,40 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 	if version.Key != nil {
 		options = withVersion(options, version)
 	}
-	if len(own.Content) > 0 {
+	switch {
+	case ofCompose:
+		p := new(compose.Project)
+		d.Value(own, p)
+		d.Place(p, n) // only n knows whether it comes from --set
+		p.File = d.Path(p.File)
+		c.Nodes, c.System, c.Options = len(p.Nodes), p.Name(), commands.Give(p)
+	case ofPods:
+		p := &pods.Pods{Names: c.Kubernetes.Pods}
+		d.Value(own, p)
+		d.Place(p, n)
+		c.Nodes, c.System, c.Options = len(p.Names), "", commands.Give(p)
+		if selector != nil {
+			c.selection = &selection{selector, p}
+		}
+	case len(own.Content) > 0:
 		c.program(own, cmp.Or(system, options), d)
-		return
+	default:
+		c.known(system, options, d)
 	}
+}
+
+// field returns the value of a key in a mapping, or nil.
+func field(n *yaml.Node, key string) *yaml.Node {
+	for i := 0; n != nil && n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
+		if n.Content[i].Value == key {
+			return n.Content[i+1]
+		}
+	}
+	return nil
+}
+
+// known reads the options of a system that schism knows.
+func (c *ClusterSpec) known(system, options *yaml.Node, d *strictyaml.Document) {
 	kind, ok := findSystem(c.System)
 	if !ok {
 		d.Unknown(system, "system", systemNames())
@@ -100,7 +168,7 @@ func (c *ClusterSpec) program(own, system *yaml.Node, d *strictyaml.Document) {
 			"program")
 		return
 	}
-	p := program.New(cluster.Names(min(max(c.Nodes, 1), MaxNodes))) // check reports another number
+	p := program.New(cluster.Names(min(max(c.Nodes, 1), MaxNodes))) // checkSize reports another number
 	d.Value(own, p)
 	c.System, c.Options = "", commands.Give(p)
 }
@@ -115,29 +183,22 @@ func (c ClusterSpec) Name() string {
 
 // MarshalYAML writes what DecodeYAML reads.
 func (c ClusterSpec) MarshalYAML() (any, error) {
-	if p, ok := commands.Without(c.Options).(*compose.Project); ok {
-		return c.marshalCompose(p), nil
-	}
-	if p, ok := commands.Without(c.Options).(*pods.Pods); ok {
-		return c.marshalPods(p), nil
-	}
-	type place struct {
+	head := struct {
 		Runtime    string           `yaml:"runtime"`
 		Kubernetes kubernetes.Place `yaml:"kubernetes,omitempty"`
-		Nodes      int              `yaml:"nodes"`
+		Nodes      *int             `yaml:"nodes,omitempty"`
+		System     string           `yaml:"system,omitempty"`
+		Options    *systems.System  `yaml:"options,omitempty"`
+	}{Runtime: c.Runtime, Kubernetes: c.Kubernetes}
+	if _, external := c.external(); !external {
+		head.Nodes, head.System = &c.Nodes, c.System
 	}
-	where := place{c.Runtime, c.Kubernetes, c.Nodes}
-	if c.System != "" {
-		return struct {
-			place   `yaml:",inline"`
-			System  string         `yaml:"system"`
-			Options systems.System `yaml:"options"`
-		}{where, c.System, c.Options}, nil
+	if head.System != "" {
+		head.Options = &c.Options
+		return head, nil
 	}
-	var all, settings yaml.Node
-	err := errors.Join(all.Encode(where), settings.Encode(c.Options))
-	all.Content = append(all.Content, settings.Content...)
+	var all, own yaml.Node
+	err := errors.Join(all.Encode(head), own.Encode(c.Options))
+	all.Content = append(all.Content, own.Content...)
 	return &all, err
 }
-
-var scenarioName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,59}$`)

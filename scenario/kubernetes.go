@@ -9,102 +9,60 @@ import (
 	"schism/configs/strictyaml"
 	"schism/kubernetes"
 	"schism/kubernetes/remote"
-	"schism/systems/commands"
 	"schism/systems/pods"
 )
 
 // kubernetesRuntime is the name of the runtime that has pods.
 var kubernetesRuntime = new(kubernetes.Runtime).Name()
 
-// decodePods reads a cluster of pods that already run, or that manifests describe. It returns false
-// for any other.
-func (c *ClusterSpec) decodePods(n *yaml.Node, d *strictyaml.Document) bool {
-	is := func(name string) func(strictyaml.Field) bool {
-		return func(f strictyaml.Field) bool { return f.Key.Value == name }
-	}
-	fields := d.Fields(n)
-	i := slices.IndexFunc(fields, is("kubernetes"))
-	if i < 0 || fields[i].Value.Kind != yaml.MappingNode || !slices.ContainsFunc(d.Fields(fields[i].Value), is("pods")) {
-		return false
-	}
-	p := new(pods.Pods)
-	d.Place(p, n)
-	for _, f := range fields {
-		switch f.Key.Value {
-		case "runtime":
-			d.Value(f.Value, &c.Runtime)
-		case "kubernetes":
-			d.Value(withNames(f.Value, d), &c.Kubernetes)
-			for i, path := range c.Kubernetes.Manifests {
-				c.Kubernetes.Manifests[i] = d.Path(path)
-			}
-		case "leader":
-			d.Value(f.Value, &p.Leader)
-		case "state":
-			d.Value(f.Value, &p.State)
-		case "settled":
-			d.Value(f.Value, &p.Settled)
-		case "setup":
-			d.Value(f.Value, &p.Setup)
-		default:
-			d.Unknown(f.Key, "field of a cluster with pods",
-				[]string{"runtime", "kubernetes", "leader", "state", "settled", "setup"})
-		}
-	}
-	if c.Runtime == AutoRuntime {
-		c.Runtime = kubernetesRuntime
-	}
-	p.Names = c.Kubernetes.Pods
-	c.Nodes, c.System, c.Options = len(p.Names), "", commands.Give(p)
-	return true
+// hasPods reports whether the nodes are pods that already run, or that manifests describe.
+func (c *ClusterSpec) hasPods() bool { return len(c.Kubernetes.Pods) > 0 }
+
+// selection is a label selector that the scenario has in place of the names of the pods.
+type selection struct {
+	selector *yaml.Node
+	pods     *pods.Pods // gets the names
 }
 
-// withNames replaces a label selector by the names of the pods that it selects now.
-func withNames(place *yaml.Node, d *strictyaml.Document) *yaml.Node {
-	var context, namespace string
-	var selector *yaml.Node
-	for _, f := range d.Fields(place) {
-		switch {
-		case f.Key.Value == "context":
-			d.Value(f.Value, &context)
-		case f.Key.Value == "namespace":
-			d.Value(f.Value, &namespace)
-		case f.Key.Value == "pods" && f.Value.Kind == yaml.ScalarNode:
-			selector = f.Value
-		}
+// decodePlace reads cluster.kubernetes. It returns the label selector, if pods is one.
+func (c *ClusterSpec) decodePlace(n *yaml.Node, d *strictyaml.Document) (selector *yaml.Node) {
+	if value := field(n, "pods"); value != nil && value.Kind == yaml.ScalarNode {
+		unnamed := *n
+		unnamed.Content = slices.Clone(n.Content)
+		unnamed.Content[slices.Index(n.Content, value)] = &yaml.Node{Kind: yaml.SequenceNode}
+		selector, n = value, &unnamed
 	}
-	if selector == nil {
-		return place
+	d.Value(n, &c.Kubernetes)
+	for i, path := range c.Kubernetes.Manifests {
+		c.Kubernetes.Manifests[i] = d.Path(path)
 	}
-	names, err := remote.Select(context, namespace, selector.Value)
+	return selector
+}
+
+// findPods asks kubectl for the names of the pods that the label selector selects now.
+func (c *ClusterSpec) findPods(d *strictyaml.Document) {
+	if c.selection == nil {
+		return
+	}
+	names, err := remote.Select(c.Kubernetes.Context, c.Kubernetes.Namespace, c.selection.selector.Value)
 	if err != nil {
-		d.Fail(selector, "name them instead: pods: [db-0, db-1]", "cannot find the pods: %v", err)
+		d.Fail(c.selection.selector, "name them instead: pods: [db-0, db-1]", "cannot find the pods: %v", err)
+		return
 	}
-	list := *selector
-	list.Kind, list.Tag, list.Value = yaml.SequenceNode, "!!seq", ""
-	for _, name := range names {
-		one := *selector
-		one.Tag, one.Value = "!!str", name
-		list.Content = append(list.Content, &one)
-	}
-	named := *place
-	named.Content = slices.Clone(place.Content)
-	named.Content[slices.Index(named.Content, selector)] = &list
-	return &named
+	c.Kubernetes.Pods, c.selection.pods.Names, c.Nodes = names, names, len(names)
+	c.selection = nil
 }
 
 // checkPods reports what cannot be with pods that schism did not start.
 func (s *Scenario) checkPods(d *strictyaml.Document) {
 	place := &s.Cluster.Kubernetes
-	p, ok := commands.Without(s.Cluster.Options).(*pods.Pods)
-	if !ok {
+	if !s.Cluster.hasPods() {
 		if place.Namespace != "" || len(place.Manifests) > 0 {
 			d.Errorf("add pods, or remove it", []any{place, &s.Cluster}, "namespace and manifests are for pods that schism "+
 				"does not start itself")
 		}
 		return
 	}
-	p.Port = s.Client.Port
 	if s.Cluster.Runtime != kubernetesRuntime {
 		d.Errorf("runtime: "+kubernetesRuntime, []any{&s.Cluster.Runtime, &s.Cluster}, "the runtime %s has no pods",
 			s.Cluster.Runtime)
@@ -115,16 +73,13 @@ func (s *Scenario) checkPods(d *strictyaml.Document) {
 	}
 }
 
-// checkTraces reports a driver that would leave something in a database that stays. It keeps the
-// keys of the other drivers apart from the data there.
+// checkTraces reports a driver that would leave something in a database that stays.
 func (s *Scenario) checkTraces(d *strictyaml.Document) {
 	if s.Cluster.Kubernetes.Namespace == "" {
 		return
 	}
-	switch driver := s.Client.Options.(type) {
-	case clients.Prefixer:
-		driver.UsePrefix()
-	case clients.Remover, nil:
+	switch s.Client.Options.(type) {
+	case clients.Prefixer, clients.Remover, nil:
 	default:
 		d.Errorf("use manifests, which get a namespace of their own", []any{&s.Client.Driver, &s.Client},
 			"the driver %s cannot remove what it writes to a database that stays", s.Client.Driver)
@@ -144,13 +99,4 @@ func (s *Scenario) CheckNodes(binary string) error {
 func (s *Scenario) Writes() string {
 	driver, _ := s.Client.Options.(clients.Remover) // checkTraces made sure
 	return driver.Writes()
-}
-
-// marshalPods writes what decodePods reads.
-func (c ClusterSpec) marshalPods(p *pods.Pods) any {
-	return struct {
-		Runtime    string           `yaml:"runtime"`
-		Kubernetes kubernetes.Place `yaml:"kubernetes"`
-		*pods.Pods `yaml:",inline"`
-	}{c.Runtime, c.Kubernetes, p}
 }

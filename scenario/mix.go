@@ -56,13 +56,9 @@ func (m Mix) byF() map[string]int {
 	return all
 }
 
-// checkMix checks the shares, and chooses the default mix if the scenario has none.
 func (w *WorkloadSpec) checkMix(kind workload.Kind, d *strictyaml.Document) {
 	const most = 1_000_000 // keeps the sum far from overflow
 	m := &w.Mix
-	if !d.Has(m) {
-		*m = mixOf(kind)
-	}
 	sum := 0
 	for _, s := range m.shares() {
 		sum += *s.parts

@@ -50,7 +50,7 @@ const AutoRuntime = "auto"
 // LackingOn returns an error that lists the faults of the scenario that a runtime cannot carry
 // out.
 func (s *Scenario) LackingOn(r cluster.Runtime) error {
-	if len(s.Cluster.Kubernetes.Pods) > 0 && s.Nemesis.OnDisk() {
+	if s.Cluster.hasPods() && s.Nemesis.OnDisk() {
 		return kubernetes.ErrForeignDisk
 	}
 	return s.Nemesis.Lacking(func(fault string) error {

@@ -120,7 +120,8 @@ func (w *WorkloadSpec) check(d *strictyaml.Document) {
 }
 
 // checkWatchers reports watchers that have nothing to read, or leave a node without other clients.
-func (w *WorkloadSpec) checkWatchers(nodes int, d *strictyaml.Document) {
+func (s *Scenario) checkWatchers(d *strictyaml.Document) {
+	w, nodes := &s.Workload, s.Cluster.Nodes
 	if !w.Watchers {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 // Whether a node has a volume at all may depend on its image, which only the engine knows.
 func (p *Project) CheckDisks(d *strictyaml.Document) {
 	if p.project == nil {
-		return // Check has reported why
+		return // Load has reported why
 	}
 	for i := range p.Nodes {
 		node := p.project.Services[p.Nodes[i]]

@@ -37,7 +37,8 @@ type Project struct {
 	// Port serves the clients on each node; 0: each service has one of its own.
 	Port int `yaml:"-"`
 
-	project *types.Project // from Check on
+	loaded  bool           // Load has run
+	project *types.Project // nil before Load, and if it failed
 }
 
 var _ commands.Described = (*Project)(nil)
@@ -53,9 +54,16 @@ const readyTime = 3 * time.Minute
 // Name is what the system is called in messages.
 func (p *Project) Name() string { return filepath.Base(p.File) }
 
-// Check loads the compose file. It reports services that cannot be nodes, and everything by which a
-// run could change the data of the user's own stack.
-func (p *Project) Check(d *strictyaml.Document) {
+// NodeNames returns the names of the services that are nodes.
+func (p *Project) NodeNames() []string { return p.Nodes }
+
+// SetPort sets the port for clients. Call it before Load.
+func (p *Project) SetPort(port int) { p.Port = port }
+
+// Load reads the compose file, and replaces its data folders by volumes. It reports a file that
+// cannot be read, and services that cannot be nodes.
+func (p *Project) Load(d *strictyaml.Document) {
+	p.loaded = true
 	if len(p.Nodes) == 0 {
 		d.Errorf("write nodes: [db1, db2, db3]: the services on which faults strike", []any{&p.Nodes, p},
 			"the cluster has no nodes")
@@ -73,10 +81,21 @@ func (p *Project) Check(d *strictyaml.Document) {
 	if d.Failures() > before {
 		return
 	}
-	p.checkNetworks(project, d)
 	p.replaceFolders(project, d)
-	p.checkShared(project, d)
 	p.project = project
+}
+
+// Check reports nodes without a common network, commands that cannot work, and everything by which
+// a run could change the data of the user's own stack. It calls Load if the caller has not.
+func (p *Project) Check(d *strictyaml.Document) {
+	if !p.loaded {
+		p.Load(d)
+	}
+	if p.project == nil {
+		return // Load has reported why
+	}
+	p.checkNetworks(p.project, d)
+	p.checkShared(p.project, d)
 	p.Commands().Check(p, p.Program("").Sketch(p.Nodes), d)
 }
 

@@ -32,6 +32,12 @@ func (p *Pods) Commands() commands.Set {
 // Name is what the system is called in messages.
 func (p *Pods) Name() string { return "pods " + strings.Join(p.Names, ", ") }
 
+// NodeNames returns the names of the pods.
+func (p *Pods) NodeNames() []string { return p.Names }
+
+// SetPort sets the port for clients.
+func (p *Pods) SetPort(port int) { p.Port = port }
+
 // Check reports a missing port, and commands that cannot work.
 func (p *Pods) Check(d *strictyaml.Document) {
 	if p.Port == 0 {

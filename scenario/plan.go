@@ -6,31 +6,9 @@ import (
 	"schism/checker"
 	"schism/checker/judge"
 	"schism/checker/txn"
-	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/workload"
 )
-
-// checkIsolation checks the isolation level. It also chooses the checks for the model of the
-// workload, if the scenario names none.
-func (s *Scenario) checkIsolation(d *strictyaml.Document) {
-	m, err := judge.FindModel(s.ModelName())
-	if err != nil {
-		return // another check reports an unknown workload
-	}
-	if !d.Has(&s.Checks) {
-		s.Checks = s.usualChecks(m.Check)
-	}
-	if s.Isolation == "" {
-		return
-	}
-	if m.At == nil {
-		d.Errorf("leave it out", []any{&s.Isolation}, "the workload %s has no isolation levels", s.Workload.Name)
-	} else if _, err := m.AtLevel(s.Isolation); err != nil {
-		d.Errorf(strictyaml.DidYouMean(s.Isolation, txn.IsolationNames()), []any{&s.Isolation}, "unknown isolation level %q",
-			s.Isolation)
-	}
-}
 
 // keepsRealTime reports whether the promised order of transactions must agree with real time.
 func (s *Scenario) keepsRealTime() bool {

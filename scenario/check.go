@@ -1,0 +1,153 @@
+package scenario
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/checker/judge"
+	"schism/checker/txn"
+	"schism/configs/strictyaml"
+	"schism/nemesis"
+	"schism/workload"
+)
+
+// checks returns the checks of a complete scenario. Each reports mistakes that decoding a single
+// field cannot find. None changes the scenario, so their order does not matter.
+func (s *Scenario) checks() []func(*strictyaml.Document) {
+	all := []func(*strictyaml.Document){s.checkName, s.checkRuntimeName, s.checkSize}
+	if s.Cluster.sized() { // these need the nodes
+		all = append(all,
+			s.checkPods, s.checkPort, s.checkSystem, s.checkRuntime, s.checkDriver, s.Workload.check, s.checkWatchers,
+			s.checkSchedule, s.checkAbilities, s.checkPlaces, s.checkAsks, s.checkClient, s.checkTraces, s.checkProgram,
+			s.checkControl, s.checkIsolation, s.checkNames, s.checkLimits, s.checkStaleness, s.checkRequire)
+	}
+	return append(all, s.checkVariables)
+}
+
+var scenarioName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,59}$`)
+
+func (s *Scenario) checkName(d *strictyaml.Document) {
+	if !scenarioName.MatchString(s.Name) {
+		d.Errorf("name: stale-read, for example; it names the run directory", []any{&s.Name},
+			"the scenario needs a name of lower-case letters, digits and hyphens, found %q", s.Name)
+	}
+}
+
+func (s *Scenario) checkRuntimeName(d *strictyaml.Document) {
+	if runtime, names := &s.Cluster.Runtime, RuntimeNames(); !slices.Contains(names, *runtime) {
+		d.Errorf(strictyaml.DidYouMean(*runtime, names), []any{runtime}, "unknown runtime %q", *runtime)
+	}
+}
+
+func (s *Scenario) checkSize(d *strictyaml.Document) {
+	if c := &s.Cluster; !c.sized() && c.selection == nil { // else findPods has reported why there are no nodes
+		d.Errorf(fmt.Sprintf("1 to %d", MaxNodes), []any{&c.Nodes, c}, "a cluster of %d nodes", c.Nodes)
+	}
+}
+
+func (s *Scenario) checkSystem(d *strictyaml.Document) {
+	if !s.Client.recorded { // else it was checked before the run
+		s.Cluster.Options.Check(d)
+	}
+}
+
+func (s *Scenario) checkSchedule(d *strictyaml.Document) {
+	s.Nemesis.Check(s.Nodes(), s.Workload.Duration, d)
+}
+
+func (s *Scenario) checkVariables(d *strictyaml.Document) {
+	if !s.Client.recorded { // to judge a run needs no password
+		d.CheckVariables("cluster", "client", "nemesis")
+	}
+}
+
+func (s *Scenario) checkIsolation(d *strictyaml.Document) {
+	m, err := judge.FindModel(s.ModelName())
+	if err != nil || s.Isolation == "" { // another check reports an unknown workload
+		return
+	}
+	if m.At == nil {
+		d.Errorf("leave it out", []any{&s.Isolation}, "the workload %s has no isolation levels", s.Workload.Name)
+	} else if _, err := m.AtLevel(s.Isolation); err != nil {
+		d.Errorf(strictyaml.DidYouMean(s.Isolation, txn.IsolationNames()), []any{&s.Isolation}, "unknown isolation level %q",
+			s.Isolation)
+	}
+}
+
+func (s *Scenario) checkNames(d *strictyaml.Document) {
+	if len(s.Checks) == 0 {
+		d.Errorf("leave it out for the usual ones", []any{&s.Checks}, "a run without a check proves nothing")
+	}
+	for i := range s.Checks {
+		c, known := judge.FindCheck(s.Checks[i])
+		if !known {
+			d.Errorf(strictyaml.DidYouMean(s.Checks[i], judge.CheckNames()), []any{&s.Checks[i]}, "unknown check %q",
+				s.Checks[i])
+		}
+		if missing := s.lacks(c.Name); missing != "" {
+			d.Errorf(s.wayOut(missing, "leave it out"), []any{&s.Checks[i]},
+				"the check %s does not work with the system %s, which %s", c.Name, s.Cluster.Name(), missing)
+		}
+		if c.Models != nil && s.ModelName() != "" && !slices.Contains(c.Models, s.ModelName()) {
+			d.Errorf("it supports "+strings.Join(c.Models, ", "), []any{&s.Checks[i]},
+				"the check %s does not support the model %s", c.Name, s.ModelName())
+		}
+	}
+	for _, list := range [][]string{s.Expect.Anomalies, s.Expect.Allow} {
+		for i := range list {
+			if !slices.Contains(checker.AnomalyNames(), list[i]) {
+				d.Errorf(strictyaml.DidYouMean(list[i], checker.AnomalyNames()), []any{&list[i]}, "unknown anomaly %q", list[i])
+			}
+		}
+	}
+	for i := range s.Expect.Exits {
+		if node := &s.Expect.Exits[i]; !slices.Contains(s.Nodes(), *node) {
+			d.Errorf(strictyaml.DidYouMean(*node, s.Nodes()), []any{node}, "there is no node %q", *node)
+		}
+	}
+	if len(s.Expect.Anomalies) > 0 && s.Expect.Verdict != checker.Invalid {
+		d.Errorf("verdict: invalid", []any{&s.Expect.Verdict, &s.Expect},
+			"anomalies are expected, but not the verdict invalid")
+	}
+	if some := len(s.Expect.Anomalies)+len(s.Expect.Allow) > 0; s.Expect.Verdict == checker.Invalid && !some {
+		d.Errorf("anomalies: [stale-read], for example", []any{&s.Expect.Verdict, &s.Expect},
+			"invalid is expected, and no anomaly is: whatever is found would not be as expected")
+	}
+}
+
+func (s *Scenario) checkRequire(d *strictyaml.Document) {
+	var kinds []string
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if step.Fault != nil {
+			kinds = append(kinds, step.Fault.Kind())
+		}
+	})
+	if r := &s.Require; r.Retried < 0 {
+		d.Errorf("", []any{&r.Retried, r}, "a number of operations cannot be negative")
+	} else if none := s.Workload.Retry == "" || s.Workload.Retry == workload.RetryNone; r.Retried > 0 && none {
+		d.Errorf("retry: same-identity, in the workload", []any{&r.Retried, r}, "clients that try once retry nothing")
+	}
+	s.checkNamed(d)
+	for i := range s.Require.Refused {
+		if node := &s.Require.Refused[i]; !slices.Contains(s.Nodes(), *node) {
+			d.Errorf(strictyaml.DidYouMean(*node, s.Nodes()), []any{node}, "there is no node %q", *node)
+		} else if !slices.ContainsFunc(kinds, nemesis.LeavesDamage) {
+			d.Errorf("add corrupt-tail: "+*node+" to the nemesis", []any{node}, "no fault damages the disk of %s", *node)
+		}
+	}
+	for i := range s.Require.During {
+		r := &s.Require.During[i]
+		if !slices.Contains(kinds, r.Fault) {
+			d.Errorf(strictyaml.DidYouMean(r.Fault, kinds), []any{&r.Fault, r}, "the nemesis has no fault %q", r.Fault)
+		}
+		if r.Asked < 0 || r.OK < 0 || r.OKAtMost != nil && *r.OKAtMost < 0 {
+			d.Errorf("", []any{r}, "a number of operations cannot be negative")
+		}
+		if r.Asked == 0 && r.OK == 0 && r.OKAtMost == nil {
+			d.Errorf("add asked: 20, ok: 1 or ok-at-most: 0", []any{r}, "this requires nothing")
+		}
+	}
+}

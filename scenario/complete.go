@@ -1,0 +1,81 @@
+package scenario
+
+import (
+	"path/filepath"
+	"slices"
+
+	"schism/checker/judge"
+	"schism/clients"
+	"schism/clients/exec"
+	"schism/cluster"
+	"schism/configs/strictyaml"
+	"schism/workload"
+)
+
+// complete fills in what the file leaves open: defaults that depend on other fields, choices, and
+// what only kubectl or a compose file knows. A step may use the results of the steps before it. It
+// reports only what keeps it from doing so.
+func (s *Scenario) complete(d *strictyaml.Document) {
+	s.Cluster.findPods(d)
+	if !s.Cluster.sized() {
+		return // checkSize reports it
+	}
+	if system, ok := s.Cluster.external(); ok {
+		port, _ := s.clientPort()
+		system.SetPort(port)
+		if file, ok := system.(composed); ok && !s.Client.recorded { // after the run, the file may be gone
+			file.Load(d)
+		}
+	}
+	s.Cluster.chooseRuntime()
+	s.Client.chooseDriver(s.Cluster.System, d)
+	s.completeClient(d)
+	s.completeWorkload(d)
+}
+
+// chooseRuntime replaces auto if only one runtime can run the system.
+func (c *ClusterSpec) chooseRuntime() {
+	switch _, external := c.external(); {
+	case c.Runtime != AutoRuntime:
+	case c.hasPods():
+		c.Runtime = kubernetesRuntime
+	case external || c.Options.Program("schism").NeedsContainers() != nil:
+		c.Runtime = "docker"
+	}
+}
+
+// completeClient keeps the keys of a driver apart from the data of a database that stays. It gives
+// a client program its port, and an absolute folder, because a run writes the scenario elsewhere.
+func (s *Scenario) completeClient(d *strictyaml.Document) {
+	if driver, can := s.Client.Options.(clients.Prefixer); can && s.Cluster.Kubernetes.Namespace != "" {
+		driver.UsePrefix()
+	}
+	program, ok := s.Client.Options.(*exec.Driver)
+	if !ok {
+		return
+	}
+	if !filepath.IsAbs(program.Dir) {
+		program.Dir = d.Path(program.Dir)
+	}
+	switch names := s.Cluster.portNames(); {
+	case program.Port != "":
+	case slices.Contains(names, cluster.ClientPort):
+		program.Port = cluster.ClientPort
+	case len(names) == 1:
+		program.Port = names[0]
+	}
+}
+
+// completeWorkload chooses the number of clients, the mix and the checks, unless the file has them.
+func (s *Scenario) completeWorkload(d *strictyaml.Document) {
+	w := &s.Workload
+	if !d.Has(&w.Clients) {
+		w.Clients = clientsPerNode * s.Cluster.Nodes
+	}
+	if kind, ok := workload.Find(w.Name); ok && !d.Has(&w.Mix) {
+		w.Mix = mixOf(kind)
+	}
+	if m, err := judge.FindModel(s.ModelName()); err == nil && !d.Has(&s.Checks) {
+		s.Checks = s.usualChecks(m.Check)
+	}
+}
