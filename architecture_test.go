@@ -55,7 +55,7 @@ var imports = []struct {
 	{"schism/scenario", []string{
 		"schism/systems/...", "schism/clients/...", "schism/checker/...", "schism/cluster/...", "schism/configs/strictyaml",
 		"schism/docker", "schism/kubernetes/...",
-		"schism/history", "schism/nemesis", "schism/workload",
+		"schism/history", "schism/history/importers", "schism/nemesis", "schism/workload",
 	}},
 	{"schism/run/runtest", []string{"schism/cluster/clustertest", "schism/docker", "schism/internal/testenv"}},
 	{"schism/run/internal/...", []string{ // the parts of a run see no scenario

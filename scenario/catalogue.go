@@ -9,6 +9,8 @@ import (
 	"schism/checker"
 	"schism/checker/judge"
 	"schism/checker/txn"
+	"schism/history"
+	"schism/history/importers"
 	"schism/nemesis"
 	"schism/workload"
 )
@@ -38,6 +40,8 @@ func Topics() []Topic {
 	for _, k := range workload.Kinds() {
 		all = append(all, Topic{Group: "workloads", Name: k.Name, About: k.About})
 	}
+	all = append(all, modelTopics()...)
+	all = append(all, isolationTopics()...)
 	for _, k := range nemesis.Kinds() {
 		all = append(all, Topic{Group: "faults", Name: k.Name, About: k.About, More: faultLife})
 	}
@@ -51,11 +55,109 @@ func Topics() []Topic {
 }
 
 const driverUse = `Clients use the driver of the system's own name. If you bring your own image or compose file, choose
-one with client: {driver: NAME}. Its settings stand under client.options; docs/systems.md has them.`
+one with client: {driver: NAME}. Its settings go under client.options; see docs/systems.md.`
 
 const faultLife = `The affected nodes are chosen when the fault begins. schism measures the effect before, during and after the
 fault. If there was no measurable effect, the run is vacuous. See docs/faults.md for the syntax of each fault and how
 it is measured.`
+
+func modelTopics() (all []Topic) {
+	for _, m := range judge.Models() {
+		var checks, workloads []string
+		for _, c := range judge.Checks() {
+			if c.Name != m.Check && slices.Contains(c.Models, m.Name) {
+				checks = append(checks, c.Name)
+			}
+		}
+		for _, k := range workload.Kinds() {
+			if k.Model == m.Name {
+				workloads = append(workloads, k.Name)
+			}
+		}
+		all = append(all, Topic{Group: "models", Name: m.Name, About: m.About, More: paragraphs(
+			listing("Operations", operationsOf(m.Name)), promiseOf(m), listing("Optional checks", checks),
+			listing("Workloads that use it", workloads), "Check a history: schism check FILE --model "+m.Name)})
+	}
+	return all
+}
+
+// operationsOf returns the operations that the histories of a model may contain.
+func operationsOf(model string) (names []string) {
+	all := importers.Models()
+	for _, op := range all[slices.IndexFunc(all, func(m importers.Model) bool { return m.Name == model })].Ops {
+		if len(op.Parts) > 0 {
+			var parts []string
+			for _, p := range op.Parts {
+				parts = append(parts, ":"+p.String())
+			}
+			op.F += ", made of " + checker.ShowList(parts)
+		}
+		names = append(names, op.F)
+	}
+	return names
+}
+
+// promiseOf says what a valid history of a model shows.
+func promiseOf(m judge.Model) string {
+	c, _ := judge.FindCheck(m.Check)
+	promise := c.About
+	switch {
+	case m.At != nil:
+		promise = fmt.Sprintf("transactions keep an isolation level, by default %s. `schism list isolation-levels` "+
+			"shows the others", txn.StrictSerializable)
+	case m.Name == history.ModelBank:
+		promise = fmt.Sprintf("every read shows the same total (else %s), and no balance is below zero (else %s)",
+			checker.GSingle, checker.NegativeBalance)
+	case m.Name == history.ModelLongFork:
+		promise = "transactions keep " + string(txn.SnapshotIsolation)
+	case m.Name == history.ModelSetFull:
+		promise = "no acknowledged element is lost"
+	}
+	return "Promise: " + promise + "."
+}
+
+func isolationTopics() (all []Topic) {
+	orders := map[txn.Order]string{
+		txn.NoOrder:      "Neither real time nor the order of a client's transactions counts, so reads may be stale.",
+		txn.SessionOrder: "The order of each client's transactions counts as a dependency. Real time does not.",
+		txn.RealTime:     "Real time counts as a dependency: a transaction follows all that ended before it began.",
+	}
+	for i, l := range txn.Isolations() {
+		var forbids, allows []string
+		for _, k := range checker.Anomalies() {
+			name := k.Name
+			if usual, _, two := strings.Cut(k.Title, " ("); two { // "Write skew (G2-item)"
+				name += " (" + strings.ToLower(usual) + ")"
+			}
+			if l.Forbidden(k.Name) {
+				forbids = append(forbids, name)
+			} else if k.ForbiddenBy != checker.NoLevel {
+				allows = append(allows, name)
+			}
+		}
+		if strings.HasPrefix(l.About, "and ") { // it continues the level before it
+			l.About = all[i-1].Name + ", " + l.About
+		}
+		all = append(all, Topic{Group: "isolation-levels", Name: string(l.Isolation), About: l.About, More: paragraphs(
+			listing("Forbids", forbids), listing("Allows", allows), orders[l.Order],
+			fmt.Sprintf("Set `isolation: %[1]s` in a scenario, or pass `--isolation %[1]s` to schism check.", l.Isolation),
+			listing("Models with isolation levels", judge.LeveledModels()))})
+	}
+	return all
+}
+
+// listing returns a sentence such as "Forbids: G0, G1a.", or "" if there are no names.
+func listing(title string, names []string) string {
+	if len(names) == 0 {
+		return ""
+	}
+	return title + ": " + strings.Join(names, ", ") + "."
+}
+
+// paragraphs joins the texts that are not empty.
+func paragraphs(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "\n\n")
+}
 
 func selectorTopics() []Topic {
 	topics := []Topic{

@@ -101,10 +101,8 @@ func builtin(name string) (configs.Scenario, error) {
 
 func unknownScenario(name string) error {
 	hint := strictyaml.DidYouMean(path.Base(strings.TrimSuffix(name, ".yaml")), builtinNames())
-	if !strings.HasPrefix(hint, "did") {
-		hint = "`schism list scenarios` shows those that come with schism"
-	}
-	return fmt.Errorf("there is no scenario %s: no such file, and none of schism's own has this name; %s", name, hint)
+	return fmt.Errorf("there is no scenario %s: no such file, and none of schism's own has this name; %s "+
+		"`schism list scenarios` shows them all", name, hint)
 }
 
 func builtinNames() (names []string) {
@@ -205,7 +203,7 @@ func exampleFiles(s configs.Scenario) ([]starterFile, error) {
 	return files, nil
 }
 
-// header is what people read first of a scenario.
+// header has the fields of a scenario that `schism list` and `schism explain` show.
 type header struct {
 	Description string    `yaml:"description"`
 	Variants    yaml.Node `yaml:"variants"`
@@ -238,7 +236,7 @@ func variantFlag(s configs.Scenario) string {
 	return ""
 }
 
-// builtinTopics lists the scenarios that come with schism.
+// builtinTopics lists the scenarios that come with schism. It parses all of them, which is slow.
 func builtinTopics() []scenario.Topic {
 	var topics []scenario.Topic
 	for _, s := range configs.Scenarios() {

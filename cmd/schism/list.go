@@ -21,32 +21,38 @@ func topics() []scenario.Topic {
 	return append(all, builtinTopics()...)
 }
 
-const defectUse = `A known bug of raft-kv, off by default. To see whether a test finds it, switch it on with
+const defectUse = `A deliberate bug in raft-kv, off by default. To see whether a test finds it, set
 defects: [NAME] under cluster.options.`
 
 // groups returns the groups of the topics, in order.
-func groups() []string {
-	var names []string
-	for _, t := range topics() {
-		if !slices.Contains(names, t.Group) {
-			names = append(names, t.Group)
+func groups(all []scenario.Topic) (names []string) {
+	for _, t := range all {
+		names = append(names, t.Group)
+	}
+	return slices.Compact(names)
+}
+
+func topicNames(all []scenario.Topic) (names []string) {
+	for _, t := range all {
+		if !slices.Contains(names, t.Name) {
+			names = append(names, t.Name)
 		}
 	}
 	return names
 }
 
 func listCommand() *cobra.Command {
-	return &cobra.Command{
+	cmd := &cobra.Command{
 		Use:   "list [GROUP]",
 		Short: "List the names that scenarios and results use",
-		Long: `List every name that a scenario or a result can contain, one per line.
-
-Groups: ` + strings.Join(groups(), ", ") + ".",
-		Example:           "  schism list faults",
+		Long: `List the names that scenarios, flags and results use, each with a short description.
+"schism explain NAME" shows more about one of them.`,
+		Example:           "  schism list faults\n  schism list isolation-levels",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: firstOf(groups),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chosen := groups()
+			all := topics()
+			chosen := groups(all)
 			if len(args) > 0 {
 				if args[0] == "targets" { // the old name of the systems
 					args[0] = "systems"
@@ -56,18 +62,23 @@ Groups: ` + strings.Join(groups(), ", ") + ".",
 				}
 				chosen = args
 			}
-			_, err := fmt.Fprint(cmd.OutOrStdout(), listed(chosen))
+			_, err := fmt.Fprint(cmd.OutOrStdout(), listed(all, chosen))
 			return err
 		},
 	}
+	// Only the help needs the groups. To find them here would slow down the start of every command.
+	cmd.SetHelpFunc(func(_ *cobra.Command, args []string) {
+		cmd.Long += "\n\n" + wrap(strings.Join(groups(topics()), ", ")+".", "Groups: ")
+		cmd.Root().HelpFunc()(cmd, args)
+	})
+	return cmd
 }
 
-// listed returns a paragraph for each chosen group, all with the same columns.
-func listed(chosen []string) string {
-	all := topics()
-	width := 0
+// listed returns a table for each chosen group.
+func listed(all []scenario.Topic, chosen []string) string {
+	width := make(map[string]int) // of the names in each group
 	for _, t := range all {
-		width = max(width, len(t.Name))
+		width[t.Group] = max(width[t.Group], len(t.Name))
 	}
 	var b strings.Builder
 	for i, group := range chosen {
@@ -77,7 +88,7 @@ func listed(chosen []string) string {
 		b.WriteString(group + "\n")
 		for _, t := range all {
 			if t.Group == group {
-				b.WriteString(wrap(t.About, fmt.Sprintf("  %-*s  ", width, t.Name)))
+				b.WriteString(wrap(t.About, fmt.Sprintf("  %-*s  ", width[group], t.Name)))
 			}
 		}
 	}
@@ -85,24 +96,20 @@ func listed(chosen []string) string {
 }
 
 func explainCommand() *cobra.Command {
-	names := func() []string {
-		var all []string
-		for _, t := range topics() {
-			all = append(all, t.Name)
-		}
-		return all
-	}
 	return &cobra.Command{
-		Use:               "explain NAME",
-		Short:             "Explain a name from schism list, such as an anomaly or a fault",
-		Example:           "  schism explain stale-read",
+		Use:   "explain NAME",
+		Short: "Explain an anomaly, a fault, a model, an isolation level or another name",
+		Long: `Explain a name from "schism list". If the name has several meanings, all are shown.
+A bundled scenario of that name comes last.`,
+		Example:           "  schism explain stale-read\n  schism explain bank\n  schism explain snapshot-isolation",
 		Args:              cobra.ExactArgs(1),
-		ValidArgsFunction: firstOf(names),
+		ValidArgsFunction: firstOf(topicNames),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			text := explained(args[0])
+			all := topics()
+			text := explained(all, args[0])
 			if text == "" {
-				return fmt.Errorf("unknown name %q: %s; `schism list` shows all names", args[0],
-					strictyaml.DidYouMean(args[0], names()))
+				return fmt.Errorf("unknown name %q: %s `schism list` shows all names", args[0],
+					strictyaml.DidYouMean(args[0], topicNames(all)))
 			}
 			_, err := fmt.Fprint(cmd.OutOrStdout(), text)
 			return err
@@ -111,16 +118,17 @@ func explainCommand() *cobra.Command {
 }
 
 // explained returns "" for an unknown name. Several topics may share a name.
-func explained(name string) string {
+func explained(all []scenario.Topic, name string) string {
 	var b strings.Builder
-	for _, t := range topics() {
+	for _, t := range all {
 		if t.Name != name {
 			continue
 		}
 		if b.Len() > 0 {
 			b.WriteString("\n")
 		}
-		b.WriteString(wrap(fmt.Sprintf("%s (one of the %s): %s.", t.Name, t.Group, t.About), ""))
+		group := strings.ReplaceAll(t.Group, "-", " ")
+		b.WriteString(wrap(fmt.Sprintf("%s (one of the %s): %s.", t.Name, group, t.About), ""))
 		if t.More != "" {
 			for _, paragraph := range strings.Split(t.More, "\n\n") {
 				b.WriteString("\n" + wrap(paragraph, ""))
@@ -134,12 +142,12 @@ func explained(name string) string {
 	return b.String()
 }
 
-// firstOf completes a command's only argument.
-func firstOf(choices func() []string) cobra.CompletionFunc {
+// firstOf completes a command's only argument from the topics.
+func firstOf(choices func([]scenario.Topic) []string) cobra.CompletionFunc {
 	return func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return choices(), cobra.ShellCompDirectiveNoFileComp
+		return choices(topics()), cobra.ShellCompDirectiveNoFileComp
 	}
 }

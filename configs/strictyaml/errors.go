@@ -62,20 +62,43 @@ func Join(readings ...error) error {
 	return all.sorted()
 }
 
-// DidYouMean returns a hint for an unknown name: the nearest known name, else all of them.
+// longList is the length in bytes from which a list of all known names no longer helps.
+const longList = 250
+
+// DidYouMean returns a hint for an unknown name. If the known names are few, it is the nearest one,
+// or all of them if none is near. If they are many, it is the three nearest, or only one for a
+// clear typo.
 func DidYouMean(name string, known []string) string {
-	best, distance := "", len(name)/2+1
+	distances := make(map[string]int)
+	var near []string
 	for _, k := range known {
-		d := levenshtein.Distance(strings.ToLower(name), k, nil)
-		if len(name) > 2 && strings.HasPrefix(k, strings.ToLower(name)) {
-			d = 0 // a prefix of a known name
-		}
-		if d < distance {
-			best, distance = k, d
+		if _, twice := distances[k]; !twice {
+			distances[k], near = distance(strings.ToLower(name), strings.ToLower(k)), append(near, k)
 		}
 	}
-	if best != "" {
-		return "did you mean " + best + "?"
+	slices.SortStableFunc(near, func(a, b string) int { return cmp.Compare(distances[a], distances[b]) })
+	all := strings.Join(slices.Sorted(slices.Values(near)), ", ")
+	if len(all) >= longList && len(near) > 3 {
+		if best := distances[near[0]]; best > typo || best == distances[near[1]] {
+			return fmt.Sprintf("did you mean %s, %s or %s?", near[0], near[1], near[2])
+		}
+	} else if len(near) == 0 || distances[near[0]] > len(name)/2 {
+		return "known: " + all
 	}
-	return "known: " + strings.Join(slices.Sorted(slices.Values(known)), ", ")
+	return "did you mean " + near[0] + "?"
+}
+
+// typo is the distance of two swapped letters.
+const typo = 2
+
+// distance counts the letters to change. A prefix or another part of a long name is near it.
+func distance(name, known string) int {
+	if len(name) > 2 && strings.HasPrefix(known, name) {
+		return 0
+	}
+	d := levenshtein.Distance(name, known, nil)
+	if len(name) > 3 && strings.Contains(known, name) {
+		return min(d, typo)
+	}
+	return d
 }
