@@ -8,15 +8,15 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"schism/internal/testenv"
 )
 
 // Comments wrap at column 100, and code ends before column 120. What stands between backquotes is
 // data, and may be wider.
 func TestLineLength(t *testing.T) {
 	list, err := exec.Command("git", "ls-files", "--cached", "--others", "--exclude-standard", "*.go").Output()
-	if err != nil {
-		t.Skipf("git does not list the files: %v", err)
-	}
+	testenv.Need(t, "tools", err) // git, and a checkout
 	for _, path := range strings.Fields(string(list)) {
 		text, err := os.ReadFile(path)
 		if os.IsNotExist(err) {

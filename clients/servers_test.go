@@ -3,8 +3,6 @@ package clients_test
 import (
 	"context"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -20,6 +18,7 @@ import (
 	"schism/cluster/clustertest"
 	"schism/docker"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/run/runtest"
 	"schism/systems"
 	etcdsystem "schism/systems/etcd"
@@ -49,10 +48,8 @@ var readSet = workload.Op{F: history.Read, Key: "x", Model: history.ModelSet}
 // start starts servers in containers, and returns a session with its tables.
 func start(t *testing.T, p cluster.Program, d clients.Driver, count int) (clients.Session, []cluster.Node) {
 	t.Helper()
-	agent := filepath.Join(t.TempDir(), "agent")
-	if out, err := exec.Command("go", "build", "-o", agent, "schism/docker/testdata/agent").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	testenv.NeedDatabases(t)
+	agent := testenv.Build(t, "schism/docker/testdata/agent")
 	runtime, err := docker.New(docker.Options{AgentBinary: agent, AgentArgs: []string{}})
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -17,18 +16,15 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/clustertest"
+	"schism/internal/testenv"
 )
 
-// needCompose skips a test without `docker compose`, or fails it if SCHISM_REQUIRE names docker.
+// needCompose is newRuntime for a test that also needs `docker compose`.
 func needCompose(t *testing.T) *Runtime {
 	t.Helper()
 	r := newRuntime(t)
-	if _, err := ComposeVersion(t.Context()); err != nil {
-		if slices.Contains(strings.Split(os.Getenv("SCHISM_REQUIRE"), ","), "docker") {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
+	_, err := ComposeVersion(t.Context())
+	testenv.Need(t, "docker", err)
 	return r
 }
 

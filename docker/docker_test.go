@@ -8,16 +8,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
-	"slices"
-	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"schism/cluster"
 	"schism/cluster/clustertest"
+	"schism/internal/testenv"
 )
 
 var _ interface {
@@ -28,22 +24,11 @@ var _ interface {
 
 var _ cluster.Cluster = (*Cluster)(nil)
 
-// binaries builds the programs that go into containers, once for all tests, and returns their
-// directory. It builds them like go install: with shared libraries if there is a C compiler.
-var binaries = sync.OnceValues(func() (folder string, err error) {
-	tests, err := os.Executable()
-	if err != nil {
-		return "", err
-	}
-	folder = filepath.Dir(tests) // go test removes it
-	for _, pkg := range []string{"schism/docker/testdata/agent", "schism/cluster/clustertest/testnode"} {
-		build := exec.Command("go", "build", "-trimpath", "-o", filepath.Join(folder, filepath.Base(pkg)), pkg)
-		if out, err := build.CombinedOutput(); err != nil {
-			return folder, fmt.Errorf("go build %s: %v\n%s", pkg, err, out)
-		}
-	}
-	return folder, nil
-})
+// The programs that go into containers. They have shared libraries if there is a C compiler.
+const (
+	agentProgram = "schism/docker/testdata/agent"
+	nodeProgram  = "schism/cluster/clustertest/testnode"
+)
 
 // TestMain runs three tests at a time, unless -parallel says otherwise. They mostly wait, but an
 // engine that removes dozens of containers at once can lock up for good (Docker 20.10).
@@ -58,26 +43,22 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// newRuntime marks the test with clustertest.Parallel, and returns a runtime. If no engine answers,
-// it skips the test, or fails it if SCHISM_REQUIRE contains docker.
+// newRuntime marks the test with clustertest.Parallel, and returns a runtime. The test needs an
+// engine that answers.
 func newRuntime(t *testing.T) *Runtime {
 	t.Helper()
 	clustertest.Parallel(t)
-	folder, err := binaries()
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := New(Options{AgentBinary: filepath.Join(folder, "agent"), AgentArgs: []string{}})
+	return needEngine(t)
+}
+
+func needEngine(t testing.TB) *Runtime {
+	t.Helper()
+	r, err := New(Options{AgentBinary: testenv.Build(t, agentProgram), AgentArgs: []string{}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	engine, err := r.Available(t.Context())
-	if err != nil {
-		if slices.Contains(strings.Split(os.Getenv("SCHISM_REQUIRE"), ","), "docker") {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
+	testenv.Need(t, "docker", err)
 	t.Log(engine)
 	return r
 }
@@ -110,11 +91,7 @@ func testProgram(binary string) cluster.Program {
 // testSpec describes a cluster of test nodes. The channel receives its incidents.
 func testSpec(t *testing.T, nodes int) (cluster.Spec, <-chan cluster.Incident) {
 	t.Helper()
-	folder, err := binaries()
-	if err != nil {
-		t.Fatal(err)
-	}
-	spec := clustertest.Spec(t, testProgram(filepath.Join(folder, "testnode")))
+	spec := clustertest.Spec(t, testProgram(testenv.Build(t, nodeProgram)))
 	spec.Nodes = cluster.Names(nodes)
 	incidents := make(chan cluster.Incident, 100)
 	spec.Report = func(i cluster.Incident) { incidents <- i }
@@ -142,3 +119,5 @@ func closeCluster(t *testing.T, c cluster.Cluster) {
 }
 
 func TestConformance(t *testing.T) { clustertest.Run(t, newRuntime(t)) }
+
+func BenchmarkFaults(b *testing.B) { clustertest.Benchmark(b, needEngine(b)) }

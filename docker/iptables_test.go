@@ -4,14 +4,14 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"schism/internal/testenv"
 )
 
 // An entry of PATH that is not a directory must not hide iptables.
 func TestFindIptables_FileInPath(t *testing.T) {
 	want, err := findIptables()
-	if err != nil {
-		t.Skip(err)
-	}
+	testenv.Need(t, "tools", err)
 	file, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -3,29 +3,24 @@
 package docker
 
 import (
+	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"schism/internal/testenv"
 )
 
 func TestExecutable(t *testing.T) {
-	dynamic, err := exec.LookPath("ls")
-	if err != nil {
-		t.Skip(err)
-	}
+	dynamic := testenv.NeedProgram(t, "tools", "ls")
 	loader, err := interpreter(dynamic)
-	if err != nil || loader == "" {
-		t.Skipf("%s is static here, or unreadable: %v", dynamic, err)
+	if err == nil && loader == "" {
+		err = fmt.Errorf("%s has no shared libraries here", dynamic)
 	}
-	static := filepath.Join(t.TempDir(), "static")
-	build := exec.Command("go", "build", "-o", static, "schism/docker/testdata/agent")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
+	testenv.Need(t, "linux", err)
+	static := testenv.BuildStatic(t, agentProgram)
 	for program, want := range map[string][]string{
 		static:  {binaryPath},
 		dynamic: {binaryPath, loader, "libc."},

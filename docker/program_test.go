@@ -5,7 +5,6 @@ package docker
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -17,6 +16,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/clustertest"
+	"schism/internal/testenv"
 )
 
 // entrypoint does the same as those of official database images: as root it gives the data to the
@@ -34,10 +34,6 @@ exec "$@"
 // userImage builds an image with programs of this machine, and one volume.
 func userImage(t *testing.T, r *Runtime) string {
 	t.Helper()
-	folder, err := binaries()
-	if err != nil {
-		t.Fatal(err)
-	}
 	files := []file{
 		{path: "/Dockerfile", data: []byte(`FROM scratch
 COPY root /
@@ -50,11 +46,9 @@ CMD ["testnode"]
 		{path: "/root/home", isDir: true},
 		{path: "/root/entrypoint.sh", data: []byte(entrypoint)},
 	}
-	programs := map[string]string{"testnode": filepath.Join(folder, "testnode")}
+	programs := map[string]string{"testnode": testenv.Build(t, nodeProgram)}
 	for _, name := range []string{"sh", "id", "chown", "setpriv"} {
-		if programs[name], err = exec.LookPath(name); err != nil {
-			t.Skip(err)
-		}
+		programs[name] = testenv.NeedProgram(t, "tools", name)
 	}
 	for name, program := range programs {
 		libraries, err := sharedLibraries(t.Context(), program)

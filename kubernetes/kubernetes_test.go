@@ -5,37 +5,20 @@ package kubernetes
 import (
 	"encoding/base64"
 	"encoding/json"
-	"fmt"
+	"errors"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"schism/cluster/clustertest"
+	"schism/internal/testenv"
 )
 
 // envCluster has the path of the kubeconfig of a test cluster: see testcluster/up.sh. The pods must
 // be reachable from this machine.
 const envCluster = "SCHISM_TEST_KUBECONFIG"
-
-// binary builds schism once for all tests.
-var binary = sync.OnceValues(func() (string, error) {
-	tests, err := os.Executable()
-	if err != nil {
-		return "", err
-	}
-	path := filepath.Join(filepath.Dir(tests), "schism") // go test removes it
-	build := exec.Command("go", "build", "-trimpath", "-ldflags", "-s -w", "-o", path, "schism/cmd/schism")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go build: %v\n%s", err, out)
-	}
-	return path, nil
-})
 
 // tryKubectl runs a command on the test cluster.
 func tryKubectl(args ...string) (string, error) {
@@ -53,22 +36,14 @@ func kubectl(t *testing.T, args ...string) string {
 	return out
 }
 
-// newRuntime returns a runtime with a namespace of its own. If there is no test cluster, it skips
-// the test, or fails it if SCHISM_REQUIRE contains kubernetes.
+// newRuntime returns a runtime with a namespace of its own. The test needs a test cluster.
 func newRuntime(t *testing.T) *Runtime {
 	t.Helper()
 	clustertest.Parallel(t)
 	if os.Getenv(envCluster) == "" {
-		why := "no Kubernetes cluster for tests: " + envCluster + " names none"
-		if slices.Contains(strings.Split(os.Getenv("SCHISM_REQUIRE"), ","), "kubernetes") {
-			t.Fatal(why)
-		}
-		t.Skip(why)
+		testenv.Need(t, "kubernetes", errors.New(envCluster+" names no test cluster"))
 	}
-	schism, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	schism := testenv.BuildStatic(t, "schism/cmd/schism")
 	var config struct {
 		Clusters []struct {
 			Cluster struct {

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/checker/judge"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/systems/raftkv"
 	"schism/targetnode"
 	"schism/targetnode/failpoint"
@@ -43,10 +44,7 @@ func TestGoldenHistories(t *testing.T) {
 
 // The reader of docs/format.md, in a language that shares no code with ours, reads what we read.
 func TestDocs_PythonReader(t *testing.T) {
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("no python3 here to run docs/format/reader.py with")
-	}
+	python := testenv.NeedProgram(t, "python", "python3")
 	for _, file := range []string{"../docs/format/valid.jsonl", "../docs/format/stale-read.jsonl"} {
 		out, err := exec.Command(python, "../docs/format/reader.py", file).CombinedOutput()
 		if err != nil {

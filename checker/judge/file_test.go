@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/internal/testenv"
 )
 
 // TestCheckHistory judges a valid and an invalid history of each format, and checks that this
@@ -230,14 +231,10 @@ func TestModels_Readable(t *testing.T) {
 // TestCheckHistory_Porcupine compares the verdicts on the etcd logs in Porcupine's tests.
 func TestCheckHistory_Porcupine(t *testing.T) {
 	out, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine").Output()
+	testenv.Need(t, "porcupine", err)
 	dir := strings.TrimSpace(string(out))
-	if err != nil || dir == "" {
-		t.Skipf("Porcupine's source with its logs is missing: %v", err)
-	}
 	source, err := os.ReadFile(filepath.Join(dir, "porcupine_test.go"))
-	if err != nil {
-		t.Skipf("Porcupine's tests, which contain its verdicts, are missing: %v", err)
-	}
+	testenv.Need(t, "porcupine", err)
 	verdicts := regexp.MustCompile(`checkJepsen\(t, (\d+), (true|false)\)`).FindAllStringSubmatch(string(source), -1)
 	if len(verdicts) < 100 {
 		t.Fatalf("found only %d verdicts, want 102", len(verdicts))

@@ -18,6 +18,7 @@ import (
 	"schism/checker/engine"
 	"schism/checker/search"
 	"schism/history"
+	"schism/internal/testenv"
 )
 
 // hopeless returns a key that no search decides in reasonable time. More than 64 clients write the
@@ -130,7 +131,9 @@ const capEnv = "SCHISM_TEST_MEMORY_CAP"
 // TestMemoryCap checks in a separate process, because the kernel reports the greatest resident size
 // per process.
 func TestMemoryCap(t *testing.T) {
+	const limit = 256 << 20
 	if os.Getenv(capEnv) != "" {
+		measure(t, limit)
 		return
 	}
 	if testing.Short() {
@@ -139,12 +142,10 @@ func TestMemoryCap(t *testing.T) {
 	if raceDetector {
 		t.Skip("the race detector's shadow memory counts as resident")
 	}
-	if _, err := os.Stat("/proc/self/status"); err != nil {
-		t.Skipf("this system does not report the resident size: %v", err)
-	}
-	const limit = 256 << 20
-	cmd := exec.Command(os.Args[0], "-test.run=TestHelperMemoryCap")
-	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", capEnv, limit))
+	_, err := os.Stat("/proc/self/status") // it has the resident size
+	testenv.Need(t, "linux", err)
+	cmd := exec.Command(os.Args[0], "-test.run=^TestMemoryCap$")
+	cmd.Env = append(os.Environ(), capEnv+"=yes")
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("the process that checks: %v\n%s", err, out)
@@ -166,12 +167,8 @@ type measured struct {
 	Check   checker.Check
 }
 
-// TestHelperMemoryCap is the process that TestMemoryCap starts.
-func TestHelperMemoryCap(t *testing.T) {
-	var limit uint64
-	if _, err := fmt.Sscan(os.Getenv(capEnv), &limit); err != nil {
-		t.Skip("started by TestMemoryCap")
-	}
+// measure runs in the process that TestMemoryCap starts.
+func measure(t *testing.T, limit uint64) {
 	started := time.Now()
 	c := Checker{Limits: checker.Limits{Time: time.Minute, Memory: limit}}.Check(t.Context(), mixed(20_000))
 	m := measured{Peak: peak(t), Seconds: time.Since(started).Seconds(), Check: c}

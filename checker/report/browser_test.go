@@ -20,6 +20,8 @@ import (
 	cdpnetwork "github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+
+	"schism/internal/testenv"
 )
 
 // browser is the Chromium that all tests share. It starts with the first test that needs it.
@@ -83,8 +85,7 @@ type tab struct {
 	errors   []string
 }
 
-// open shows a report. It skips the test with -short. Without Chromium it also skips the test,
-// unless SCHISM_REQUIRE names chromium.
+// open shows a report. The test needs Chromium, and is skipped with -short.
 func open(t *testing.T, in Input, v view) *tab {
 	t.Helper()
 	needChromium(t)
@@ -97,12 +98,7 @@ func needChromium(t *testing.T) {
 		t.Skip("it opens the page in Chromium")
 	}
 	chromium.once.Do(chromium.start)
-	if err := chromium.err; err != nil {
-		if slices.Contains(strings.Split(os.Getenv("SCHISM_REQUIRE"), ","), "chromium") {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
+	testenv.Need(t, "chromium", chromium.err)
 }
 
 func openHTML(t *testing.T, html []byte, v view) *tab {

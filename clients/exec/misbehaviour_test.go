@@ -16,6 +16,7 @@ import (
 	"schism/cluster"
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/run"
 	"schism/run/runtest"
 	"schism/scenario"
@@ -168,7 +169,7 @@ func TestRun_Misbehaviour(t *testing.T) {
 			t.Parallel()
 			s := parse(t, c.how, "register, mix: {read: 1, write: 1}")
 			outcome, err := run.Run(t.Context(), s, run.Options{
-				Out: filepath.Join(t.TempDir(), "run"), Progress: runtest.Log(t),
+				Binary: testenv.Schism(t), Out: filepath.Join(t.TempDir(), "run"), Progress: runtest.Log(t),
 			})
 			if err != nil {
 				t.Fatal(err)
@@ -202,7 +203,7 @@ func TestRun_EveryWorkload(t *testing.T) {
 		t.Run(kind.Name, func(t *testing.T) {
 			t.Parallel()
 			outcome, err := run.Run(t.Context(), parse(t, "none", kind.Name), run.Options{
-				Out: filepath.Join(t.TempDir(), "run"), Progress: runtest.Log(t),
+				Binary: testenv.Schism(t), Out: filepath.Join(t.TempDir(), "run"), Progress: runtest.Log(t),
 			})
 			if err != nil {
 				t.Fatal(err)

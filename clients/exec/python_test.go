@@ -2,13 +2,12 @@ package exec_test
 
 import (
 	"os"
-	osexec "os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"schism/cluster/clustertest"
+	"schism/internal/testenv"
 	"schism/run"
 	"schism/run/runtest"
 	"schism/run/suite"
@@ -20,12 +19,7 @@ const examples = "../../configs/clients/"
 // one. What a run has written down can be run from any folder.
 func TestRun_Python(t *testing.T) {
 	clustertest.Parallel(t)
-	if _, err := osexec.LookPath("python3"); err != nil {
-		if slices.Contains(strings.Split(os.Getenv("SCHISM_REQUIRE"), ","), "python") {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
+	testenv.NeedProgram(t, "python", "python3")
 	for _, name := range []string{"stale-read-python", "stale-read-python-off"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -46,8 +40,8 @@ func playOn(t *testing.T, file, runtime string) (written string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	suite.Run(t.Context(), entries, run.Options{Runtime: runtime, Store: t.TempDir(), Progress: runtest.Log(t)}, 1,
-		func(*suite.Entry, *run.Options) {}, func(*suite.Entry) {})
+	o := run.Options{Runtime: runtime, Binary: testenv.Schism(t), Store: t.TempDir(), Progress: runtest.Log(t)}
+	suite.Run(t.Context(), entries, o, 1, func(*suite.Entry, *run.Options) {}, func(*suite.Entry) {})
 	r := entries[0]
 	if r.Err != nil {
 		t.Fatal(r.Err)

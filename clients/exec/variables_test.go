@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	osexec "os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"schism/checker"
 	"schism/cluster/clustertest"
+	"schism/internal/testenv"
 	"schism/run"
 	"schism/run/runtest"
 	"schism/scenario"
@@ -27,10 +27,6 @@ const (
 func TestRun_Variables(t *testing.T) {
 	clustertest.Alone(t)
 	t.Setenv(secretName, secret)
-	schism, err := osexec.Command("go", "tool", "-n", "schism/cmd/schism").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
 	const node = `test "$1" = "$COPY" && test "$1" = "$(cat "$2/password")" && exec "$0" node --name n1 --data "$2" ` +
 		`--listen-client "$3" --listen-peer "$4" --peers "n1=$4"`
 	dir := t.TempDir()
@@ -48,7 +44,7 @@ workload: {name: register, clients: 3, rate: 90/s, duration: 2s, timeout: 2s}
 nemesis:
   - {at: 100ms, run: {command: [sh, -c, 'echo "$0"', "${%[3]s}"], at: n1}}
   - {at: 500ms, run: {command: [sh, -c, 'echo "$0"; exit 1', "${%[3]s}"], at: n1}}
-`, node, strings.TrimSpace(string(schism)), secretName, os.Args[0], asClient)
+`, node, testenv.Schism(t), secretName, os.Args[0], asClient)
 	if err := os.WriteFile(filepath.Join(dir, "password"), []byte("${"+secretName+"}"), 0o600); err != nil {
 		t.Fatal(err)
 	}

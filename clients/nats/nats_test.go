@@ -20,6 +20,7 @@ import (
 	"schism/cluster"
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/workload"
 )
 
@@ -37,13 +38,12 @@ func newServer(t *testing.T) *server {
 
 func launch(t *testing.T, jetStream ...string) *server {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("compiles a NATS server")
-	}
+	clustertest.Alone(t)
+	testenv.NeedDatabases(t)
 	m := cluster.Module{Command: "nats-server", Package: "github.com/nats-io/nats-server/v2", Version: "2.12.1"}
 	binary, err := m.Compile(t.Context(), runtime.GOARCH, t.Logf)
 	if err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

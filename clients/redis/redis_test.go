@@ -204,7 +204,10 @@ func TestClient_Outcomes(t *testing.T) {
 // TestClient_RefusedConnection checks that a client fails while the server is down, and reaches it
 // as soon as it is back.
 func TestClient_RefusedConnection(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := net.Listen("tcp", "127.0.8.2:0") // no other test takes this port meanwhile
+	if err != nil {
+		listener, err = net.Listen("tcp", "127.0.0.1:0") // not every machine has a 127.0.8.2
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -217,7 +220,7 @@ func TestClient_RefusedConnection(t *testing.T) {
 		t.Errorf("no server: %+v", a)
 	}
 	if listener, err = net.Listen("tcp", address); err != nil {
-		t.Skipf("the port was taken meanwhile: %v", err)
+		t.Fatal(err)
 	}
 	defer listener.Close()
 	go func() {

@@ -12,16 +12,14 @@ import (
 
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/workload"
 )
 
 // startServer starts a real server on loopback. It skips the test if the machine has none.
 func startServer(t *testing.T, args ...string) (address string) {
 	t.Helper()
-	binary, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Skip(err)
-	}
+	binary := testenv.NeedProgram(t, "tools", "redis-server")
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

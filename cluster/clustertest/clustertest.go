@@ -114,7 +114,6 @@ func startCases() []startCase {
 		{"binary missing", binaryMissing},
 		{"ready late", readyLate},
 		{"never ready", neverReady},
-		{"figures", figures},
 		{"power loss", losePower},
 		{"failing disk", failDisk},
 	}
@@ -179,7 +178,9 @@ func closeCluster(t *testing.T, c cluster.Cluster) {
 }
 
 // Spec describes a cluster of three test nodes with a unique run name and its own directory.
-func Spec(t *testing.T, program cluster.Program) cluster.Spec {
+func Spec(t *testing.T, program cluster.Program) cluster.Spec { return testSpec(t, program) }
+
+func testSpec(t testing.TB, program cluster.Program) cluster.Spec {
 	t.Helper()
 	return cluster.Spec{
 		Run:     fmt.Sprintf("t%x", time.Now().UnixNano()),

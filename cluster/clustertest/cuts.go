@@ -127,7 +127,9 @@ func probe(t *testing.T, b *bench) {
 	}
 	for _, cut := range sets {
 		b.cut(t, cut)
-		if took := timed(func() { b.wantProbes(t, cut) }); took > silence+2*time.Second {
+		began := time.Now()
+		b.wantProbes(t, cut)
+		if took := time.Since(began); took > silence+2*time.Second {
 			t.Errorf("probes that were to wait %v took %v", silence, took)
 		}
 	}

@@ -7,14 +7,13 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/disk"
+	"schism/internal/testenv"
 )
 
-// NeedFaultyDisks skips a test if this machine has no disks that can fail.
+// NeedFaultyDisks marks a test that needs disks that can fail.
 func NeedFaultyDisks(t *testing.T) {
 	t.Helper()
-	if err := disk.Available(); err != nil {
-		t.Skip(err)
-	}
+	testenv.Need(t, "fuse", disk.Available())
 }
 
 // faulty starts a cluster whose disks can fail.

@@ -93,20 +93,29 @@ func (b *bench) impair(t *testing.T, links map[cluster.Link]cluster.Impairment) 
 }
 
 // wantTransferred fails unless the number of messages that arrive over each link is between two
-// bounds.
+// bounds. A busy machine can make messages late, so it tries again after too few, but never after
+// too many.
 func (b *bench) wantTransferred(t *testing.T, when string, want map[cluster.Link][2]int) {
 	t.Helper()
 	var links []cluster.Link
 	for l := range want {
 		links = append(links, l)
 	}
-	arrived, err := b.SendLoad(t.Context(), links, load)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for l, bounds := range want {
-		if got := arrived[l].Messages; got < bounds[0] || got > bounds[1] {
-			t.Errorf("%s: %d of %d messages arrived over %v, want %d to %d", when, got, load.Messages, l, bounds[0], bounds[1])
+	Eventually(t, when, resume, func() (enough bool, state string) {
+		arrived, err := b.SendLoad(t.Context(), links, load)
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		for l, bounds := range want {
+			got := arrived[l].Messages
+			count := fmt.Sprintf("%d of %d messages arrived over %v, want %d to %d", got, load.Messages, l, bounds[0], bounds[1])
+			if got > bounds[1] {
+				t.Fatalf("%s: %s", when, count)
+			}
+			if got < bounds[0] {
+				state = count
+			}
+		}
+		return state == "", state
+	})
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"schism/cluster"
+	"schism/internal/testenv"
 )
 
 // A process that is killed while it tests its own disk must end.
@@ -23,9 +24,7 @@ func TestKilledInTest(t *testing.T) {
 		d.Fail(cluster.DiskFault{Slow: time.Hour})
 		t.Fatal(d.Test())
 	}
-	if err := Available(); err != nil {
-		t.Skip(err)
-	}
+	testenv.Need(t, "fuse", Available())
 	folder, point := t.TempDir(), t.TempDir()
 	server := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestKilledInTest$")
 	server.Env = append(os.Environ(), "SCHISM_TEST_DISK="+folder+":"+point)

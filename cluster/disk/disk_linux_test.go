@@ -17,13 +17,12 @@ import (
 	"golang.org/x/sys/unix"
 
 	"schism/cluster"
+	"schism/internal/testenv"
 )
 
 func newDisk(t testing.TB) *Disk {
 	t.Helper()
-	if err := Available(); err != nil {
-		t.Skip(err)
-	}
+	testenv.Need(t, "fuse", Available())
 	d, err := Mount(t.TempDir(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -128,9 +127,7 @@ func TestUnused(t *testing.T) {
 
 // A power loss must not change who may use a file.
 func TestOwnersAndPermissionsStay(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("only root can give files away")
-	}
+	testenv.NeedRoot(t)
 	d := newDisk(t)
 	err := errors.Join(os.Chmod(filepath.Dir(d.point), 0o755), os.Chmod(d.Data(), 0o777))
 	if err != nil {
@@ -435,12 +432,8 @@ func BenchmarkFsync(b *testing.B) {
 
 // Another process may have copies of all mounts, such as a container that is being started.
 func TestClose_CopiedMounts(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("only root can copy the mounts")
-	}
-	if err := Available(); err != nil {
-		t.Skip(err)
-	}
+	testenv.NeedRoot(t)
+	testenv.Need(t, "fuse", Available())
 	d, err := Mount(t.TempDir(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)

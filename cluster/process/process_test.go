@@ -11,3 +11,5 @@ func TestConformance(t *testing.T) {
 	clustertest.Parallel(t)
 	clustertest.Run(t, process.Runtime{Temp: t.TempDir()})
 }
+
+func BenchmarkFaults(b *testing.B) { clustertest.Benchmark(b, process.Runtime{Temp: b.TempDir()}) }

@@ -4,10 +4,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"strings"
 	"testing"
+
+	"schism/internal/testenv"
 )
 
 // procState returns the state letter of a process, or "" if it does not exist or is a zombie.
@@ -22,9 +23,8 @@ func procState(pid int) string {
 // childrenOf returns the children of a process that run a program with this name.
 func childrenOf(t *testing.T, parent int, name string) []int {
 	t.Helper()
-	if runtime.GOOS != "linux" {
-		t.Skip("reads Linux's /proc")
-	}
+	_, err := os.Stat("/proc/self/stat")
+	testenv.Need(t, "linux", err)
 	dirs, err := filepath.Glob("/proc/[0-9]*")
 	if err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/testenv"
 )
 
 // program is a running program that prints its clock for each line of its input.
@@ -99,12 +100,8 @@ func (p *program) set(t *testing.T, s cluster.ClockShift) {
 
 func need(t *testing.T, tool string) {
 	t.Helper()
-	if err := Available(); err != nil {
-		t.Skip(err)
-	}
-	if _, err := exec.LookPath(tool); err != nil {
-		t.Skip(err)
-	}
+	testenv.Need(t, "wall-clocks", Available())
+	testenv.NeedProgram(t, "tools", tool)
 }
 
 func build(t *testing.T, command ...string) (binary string) {

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"schism/internal/testenv"
 )
 
 func TestHeed(t *testing.T) {
@@ -57,10 +59,7 @@ func TestHeed(t *testing.T) {
 
 // An interrupt ends a command that waits for its input.
 func TestInterrupt_WhileReading(t *testing.T) {
-	dir, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	schism := testenv.Schism(t)
 	for _, command := range []string{"check", "history", "plan", "run", "suite"} {
 		t.Run(command, func(t *testing.T) {
 			pipe := filepath.Join(t.TempDir(), "pipe")
@@ -69,7 +68,7 @@ func TestInterrupt_WhileReading(t *testing.T) {
 			}
 			limit, cancel := context.WithTimeout(t.Context(), time.Minute) // it is killed then: exit status -1
 			defer cancel()
-			cmd := exec.CommandContext(limit, filepath.Join(dir, "schism"), command, pipe)
+			cmd := exec.CommandContext(limit, schism, command, pipe)
 			var said bytes.Buffer
 			cmd.Stderr = &said
 			if err := cmd.Start(); err != nil {

@@ -9,7 +9,6 @@ import (
 	"os"
 	osexec "os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -21,6 +20,7 @@ import (
 	"schism/cluster/clustertest"
 	"schism/cluster/process"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/systems/raftkv"
 	"schism/workload"
 )
@@ -29,11 +29,7 @@ import (
 // right thing when its server does not answer as usual.
 func TestLanguages(t *testing.T) {
 	clustertest.Parallel(t)
-	dir, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	schism := filepath.Join(dir, "schism")
+	schism := testenv.Schism(t)
 	address := startNode(t, schism)
 	for _, l := range languages() {
 		t.Run(l.name, func(t *testing.T) {
@@ -89,25 +85,13 @@ func startNode(t *testing.T, schism string) string {
 	return c.Address("n1", cluster.ClientPort)
 }
 
-// build writes the program into a folder, and builds it. Where the machine lacks something for it,
-// the test is skipped, or fails if SCHISM_REQUIRE names the language.
+// build writes the program into a folder, and builds it. The test needs its language.
 func build(t *testing.T, l language) (folder string) {
 	t.Helper()
 	folder = t.TempDir()
-	lacks := func(what string, err error) {
-		t.Helper()
-		if err == nil {
-			return
-		}
-		if slices.Contains(strings.Split(os.Getenv("SCHISM_REQUIRE"), ","), l.name) {
-			t.Fatalf("%s: %v", what, err)
-		}
-		t.Skipf("%s: %v", what, err)
-	}
 	for _, command := range []string{l.build, l.exec} {
 		if name, _, _ := strings.Cut(command, " "); name != "" && !strings.Contains(name, "/") {
-			_, err := osexec.LookPath(name)
-			lacks("no "+l.name, err)
+			testenv.NeedProgram(t, l.name, name)
 		}
 	}
 	write := func(name string, content []byte) {
@@ -125,14 +109,14 @@ func build(t *testing.T, l language) (folder string) {
 	}
 	switch l.name {
 	case "java":
-		jar, err := os.ReadFile("/usr/share/java/gson.jar")
-		lacks("Debian's package libgoogle-gson-java is missing", err)
+		jar, err := os.ReadFile("/usr/share/java/gson.jar") // from Debian's libgoogle-gson-java
+		testenv.Need(t, "java", err)
 		write("gson.jar", jar)
 	case "rust":
 		// .ci/run unpacks the packages into a folder of its own.
 		crates := cmp.Or(os.Getenv("SCHISM_CRATES"), "/usr/share/cargo/registry")
-		_, err := os.Stat(crates)
-		lacks("Debian's packages librust-serde-json-dev and librust-ureq-dev are missing", err)
+		_, err := os.Stat(crates) // from Debian's librust-serde-json-dev and librust-ureq-dev
+		testenv.Need(t, "rust", err)
 		if err := os.Mkdir(filepath.Join(folder, ".cargo"), 0o755); err != nil {
 			t.Fatal(err)
 		}

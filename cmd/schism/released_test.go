@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/testenv"
 )
 
 // Each folder of testdata/released has the files of one release, and is named after its commit.
@@ -39,11 +41,7 @@ func released(t *testing.T, pattern string) []string {
 // command runs schism with the arguments, and returns its exit status.
 func command(t *testing.T, args ...string) (stdout, stderr string, status int) {
 	t.Helper()
-	dir, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(filepath.Join(dir, "schism"), args...)
+	cmd := exec.Command(testenv.Schism(t), args...)
 	var out, complaint strings.Builder
 	cmd.Stdout, cmd.Stderr = &out, &complaint
 	if err := cmd.Run(); err != nil && !errors.As(err, new(*exec.ExitError)) {
@@ -165,10 +163,7 @@ func TestReleased_Programs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	bin, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	bin := filepath.Dir(testenv.Schism(t))
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	for _, stored := range released(t, "program") {
 		t.Run(filepath.ToSlash(stored), func(t *testing.T) {

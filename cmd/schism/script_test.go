@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -18,27 +17,15 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"schism/history"
+	"schism/internal/testenv"
 )
-
-// binary returns the folder that has this command. It is in Go's build cache, so that the tests of
-// all packages build the command only once.
-var binary = sync.OnceValues(func() (dir string, err error) {
-	path, err := exec.Command("go", "tool", "-n", "schism/cmd/schism").Output()
-	if err != nil {
-		return "", fmt.Errorf("build the command: %w", err)
-	}
-	return filepath.Dir(strings.TrimSpace(string(path))), nil
-})
 
 // TestScripts runs testdata/*.txtar against the command itself.
 func TestScripts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("each script runs the command, most of them a cluster too")
 	}
-	dir, err := binary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	dir := filepath.Dir(testenv.Schism(t))
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
@@ -48,12 +35,13 @@ func TestScripts(t *testing.T) {
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("PATH", dir+string(os.PathListSeparator)+env.Getenv("PATH"))
 			env.Setenv("ROOT", root)
+			env.Values[testKey{}] = env.T()
 			env.Setenv("DOCKER_HOST", os.Getenv("DOCKER_HOST"))
 			env.Setenv("DOCKER_CONFIG", cmp.Or(os.Getenv("DOCKER_CONFIG"), os.ExpandEnv("$HOME/.docker"))) // plugins
 			return nil
 		},
-		Condition: condition,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"need":      need,
 			"exits":     exits,
 			"panicking": panicking,
 			"tear":      tear,
@@ -63,21 +51,19 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// condition implements [docker]: a Docker engine answers, and [compose]: `docker compose` works. If
-// SCHISM_REQUIRE names docker, it is an error if one of them does not.
-func condition(name string) (bool, error) {
-	args, ok := map[string][]string{"docker": {"version"}, "compose": {"compose", "version"}}[name]
-	if !ok {
-		return false, fmt.Errorf("no condition is called %q", name)
+// testKey is the key of a script's own test in its values.
+type testKey struct{}
+
+// need is testenv.Need for scripts. The need is met if the command succeeds.
+func need(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 {
+		ts.Fatalf("usage: need NAME COMMAND...")
 	}
-	out, err := exec.Command("docker", args...).CombinedOutput()
-	if err == nil {
-		return true, nil
+	out, err := exec.Command(args[1], args[2:]...).CombinedOutput()
+	if err != nil {
+		err = fmt.Errorf("%s: %w: %s", strings.Join(args[1:], " "), err, out)
 	}
-	if slices.Contains(strings.Split(os.Getenv("SCHISM_REQUIRE"), ","), "docker") {
-		return false, fmt.Errorf("docker %s: %w: %s", strings.Join(args, " "), err, out)
-	}
-	return false, nil
+	testenv.Need(ts.Value(testKey{}).(testing.TB), args[0], err)
 }
 
 // exits runs a command that must end with exactly the given exit status.

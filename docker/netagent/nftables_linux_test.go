@@ -2,27 +2,25 @@ package netagent
 
 import (
 	"net/netip"
-	"os"
 	"os/exec"
 	"runtime"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"schism/internal/testenv"
 )
 
 // ownNetwork moves the test to a network namespace of its own.
 func ownNetwork(t *testing.T) {
 	t.Helper()
-	if os.Getuid() != 0 {
-		t.Skip("only root has network namespaces")
-	}
+	testenv.NeedRoot(t)
 	runtime.LockOSThread() // for good: the thread ends with the test
-	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-		t.Skip(err)
-	}
-	if out, err := exec.Command("ip", "link", "set", "lo", "up").CombinedOutput(); err != nil {
-		t.Skipf("%v: %s", err, out)
+	testenv.Need(t, "root", unix.Unshare(unix.CLONE_NEWNET))
+	ip := testenv.NeedProgram(t, "tools", "ip")
+	if out, err := exec.Command(ip, "link", "set", "lo", "up").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
 	}
 }
 

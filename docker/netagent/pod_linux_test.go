@@ -8,14 +8,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"schism/internal/testenv"
 )
 
 func TestNetworkOf(t *testing.T) {
 	database := exec.CommandContext(t.Context(), "sleep", "1000")
 	database.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
-	if err := database.Start(); err != nil {
-		t.Skip("only root has network namespaces: ", err)
-	}
+	testenv.Need(t, "root", database.Start())
 	t.Cleanup(func() { _ = database.Wait() })
 	ended, ofMachine := 1<<30, os.Getpid()
 	if _, err := networkOf([]int{ended, ofMachine}, ofMachine); err == nil {

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"schism/internal/testenv"
 )
 
 // onlyThis creates a /proc that contains a single process, as if it were a node's.
@@ -131,10 +133,7 @@ func TestHealthCheckOfAPausedNode(t *testing.T) {
 // TestProcesses_StartingCommand: a process in which the engine still starts a command must not be
 // stopped, because the engine would wait for it.
 func TestProcesses_StartingCommand(t *testing.T) {
-	sleep, err := exec.LookPath("sleep")
-	if err != nil {
-		t.Skip(err)
-	}
+	sleep := testenv.NeedProgram(t, "tools", "sleep")
 	starting := filepath.Join(t.TempDir(), "runc:[2:INIT]") // the name that runc gives to its process
 	if err := os.Symlink(sleep, starting); err != nil {
 		t.Fatal(err)

@@ -1,10 +1,13 @@
 package netagent
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"syscall"
 	"testing"
+
+	"schism/internal/testenv"
 )
 
 const envInside = "SCHISM_TEST_INSIDE"
@@ -23,7 +26,7 @@ func TestGrowBuffer_UserNamespace(t *testing.T) {
 	inside.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET, UidMappings: root}
 	out, err := inside.CombinedOutput()
 	if len(out) == 0 && err != nil {
-		t.Skipf("no user namespaces here: %v", err)
+		testenv.Need(t, "linux", fmt.Errorf("no user namespaces here: %w", err))
 	}
 	if err != nil {
 		t.Errorf("%v: %s", err, out)

@@ -1,11 +1,14 @@
 package netagent
 
 import (
+	"fmt"
 	"net"
 	"net/netip"
 	"os/exec"
 	"testing"
 	"time"
+
+	"schism/internal/testenv"
 )
 
 // TestSign connects a standby to a primary through a Service. All are addresses of the loopback
@@ -18,7 +21,7 @@ func TestSign(t *testing.T) {
 	translate := exec.Command("iptables", "-t", "nat", "-A", "OUTPUT", "-d", service, "-j", "DNAT", "--to",
 		primary.String())
 	if out, err := translate.CombinedOutput(); err != nil {
-		t.Skipf("%v: %s", err, out)
+		testenv.Need(t, "tools", fmt.Errorf("iptables with NAT: %w: %s", err, out))
 	}
 	must := func(err error) {
 		t.Helper()

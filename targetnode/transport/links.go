@@ -15,7 +15,8 @@ import (
 // of the cluster needs those: nodes that its own log does not name yet send it messages, and it
 // must answer them.
 type links struct {
-	cfg Config
+	cfg  Config
+	dial dialFunc
 
 	mu      sync.RWMutex
 	self    Node
@@ -31,8 +32,8 @@ const maxStrangers = 16
 
 var errRemoved = errors.New("it was removed from the cluster: it can be stopped")
 
-func newLinks(cfg Config) links {
-	return links{cfg: cfg, self: cfg.Self, peers: map[raft.NodeID]*peer{}}
+func newLinks(cfg Config, dial dialFunc) links {
+	return links{cfg: cfg, dial: dial, self: cfg.Self, peers: map[raft.NodeID]*peer{}}
 }
 
 // SetPeers changes the peers after a membership change. From now on, the transport keeps a
@@ -61,7 +62,7 @@ func (l *links) keep(n Node) {
 		return
 	}
 	l.drop(n.ID)
-	p := newPeer(n, l.hello, l.cfg)
+	p := newPeer(n, l.hello, l.dial, l.cfg)
 	l.peers[n.ID] = p
 	if l.ctx != nil {
 		l.run(p)

@@ -28,6 +28,7 @@ func retryPause(et time.Duration, nodes int) time.Duration {
 type peer struct {
 	node   Node
 	hello  func(to string) hello
+	dial   dialFunc
 	end    context.CancelFunc // ends run; nil: run is not running
 	et     time.Duration
 	pause  time.Duration
@@ -39,9 +40,12 @@ type peer struct {
 	forwards forwards
 }
 
-func newPeer(node Node, h func(to string) hello, cfg Config) *peer {
+type dialFunc func(ctx context.Context, network, address string) (net.Conn, error)
+
+func newPeer(node Node, h func(to string) hello, dial dialFunc, cfg Config) *peer {
 	return &peer{
-		node: node, hello: h, et: cfg.ElectionTimeout, pause: retryPause(cfg.ElectionTimeout, len(cfg.Peers)),
+		node: node, hello: h, dial: dial,
+		et: cfg.ElectionTimeout, pause: retryPause(cfg.ElectionTimeout, len(cfg.Peers)),
 		log: cfg.Log.With("peer", node.Name), queue: newQueue(), leaves: cfg.Leaves,
 		timeout: newAdaptiveTimeout(silenceLimit(cfg.ElectionTimeout)), forwards: newForwards(),
 	}
@@ -49,13 +53,9 @@ func newPeer(node Node, h func(to string) hello, cfg Config) *peer {
 
 // run keeps a connection to the peer until ctx ends.
 func (p *peer) run(ctx context.Context) {
-	// After a cut, the pause between two attempts must stay short. TCP's own back-off would last
-	// longer than the cut. TCP_NODELAY is Go's default, so a vote does not wait for an
-	// acknowledgement.
-	dialler := net.Dialer{Timeout: dialLimit(p.et)}
 	logged := false // this problem was logged; there are several attempts per second
 	for ctx.Err() == nil {
-		conn, err := dialler.DialContext(ctx, "tcp", p.node.Addr)
+		conn, err := p.dial(ctx, "tcp", p.node.Addr)
 		if err == nil {
 			err = p.converse(ctx, conn, &logged)
 		}

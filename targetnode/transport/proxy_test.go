@@ -11,7 +11,7 @@ import (
 // proxy forwards the connections that one node dials. To simulate a cut link, it holds all bytes:
 // connections are accepted, but nothing arrives.
 type proxy struct {
-	ln     net.Listener
+	ln     *pipeListener
 	target string
 
 	mu    sync.Mutex
@@ -19,12 +19,9 @@ type proxy struct {
 	pairs map[net.Conn]net.Conn
 }
 
-func newProxy(t *testing.T, target string) *proxy {
+func newProxy(t *testing.T, network *pipes, target string) *proxy {
 	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	ln := network.listen()
 	p := &proxy{ln: ln, target: target, open: make(chan struct{}), pairs: map[net.Conn]net.Conn{}}
 	close(p.open)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -54,7 +51,7 @@ func newProxy(t *testing.T, target string) *proxy {
 
 func (p *proxy) serve(ctx context.Context, in net.Conn) {
 	defer in.Close()
-	out, err := net.Dial("tcp", p.target)
+	out, err := p.ln.network.dial(ctx, "tcp", p.target)
 	if err != nil {
 		return
 	}

@@ -54,7 +54,15 @@ type Transport struct {
 
 // New creates a transport. Send works at once, but messages only leave while Run is running.
 func New(cfg Config) *Transport {
-	t := &Transport{cfg: cfg, links: newLinks(cfg)}
+	// After a cut, the pause between two attempts must stay short. TCP's own back-off would last
+	// longer than the cut. TCP_NODELAY is Go's default, so a vote does not wait for an
+	// acknowledgement.
+	dialler := net.Dialer{Timeout: dialLimit(cfg.ElectionTimeout)}
+	return newTransport(cfg, dialler.DialContext)
+}
+
+func newTransport(cfg Config, dial dialFunc) *Transport {
+	t := &Transport{cfg: cfg, links: newLinks(cfg, dial)}
 	t.SetPeers(cfg.Self, cfg.Peers, nil)
 	return t
 }

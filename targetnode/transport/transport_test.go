@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"schism/targetnode/raft"
@@ -72,8 +73,12 @@ func startWith(
 	t.Helper()
 	m := &member{addr: ln.Addr().String()}
 	at := slices.IndexFunc(nodes, func(n Node) bool { return n.ID == self })
-	m.Transport = New(Config{Cluster: "test", Peers: nodes, Self: nodes[at], ElectionTimeout: et, Deliver: m.deliver,
-		Log: log})
+	cfg := Config{Cluster: "test", Peers: nodes, Self: nodes[at], ElectionTimeout: et, Deliver: m.deliver, Log: log}
+	if pipe, ok := ln.(*pipeListener); ok {
+		m.Transport = newTransport(cfg, pipe.network.dial)
+	} else {
+		m.Transport = New(cfg)
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- m.Run(ctx, ln) }()
@@ -132,119 +137,129 @@ func TestTransport_Order(t *testing.T) {
 func TestTransport_RecoversAfterCut(t *testing.T) {
 	for _, length := range []time.Duration{testET, 7 * testET} {
 		t.Run(fmt.Sprint(length), func(t *testing.T) {
-			lns := []net.Listener{listen(t), listen(t)}
-			p := newProxy(t, lns[1].Addr().String())
-			nodes := []Node{{1, "a", lns[0].Addr().String()}, {2, "b", p.ln.Addr().String()}}
-			a, b := start(t, lns[0], 1, nodes, quiet()), start(t, lns[1], 2, nodes, quiet())
-			term := raft.Term(1)
-			send := func() bool {
-				a.Send([]raft.Message{{Type: raft.MsgHeartbeat, From: 1, To: 2, Term: term}})
-				return b.received(term) > 0
-			}
-			await(t, 10*time.Second, "a message before the cut", send)
-			p.cut()
-			term++
-			began := time.Now()
-			for time.Since(began) < length {
-				if send() {
-					t.Fatal("a message crossed the cut")
+			inVirtualTime(t, func(t *testing.T, network *pipes) {
+				lns := []net.Listener{network.listen(), network.listen()}
+				p := newProxy(t, network, lns[1].Addr().String())
+				nodes := []Node{{1, "a", lns[0].Addr().String()}, {2, "b", p.ln.Addr().String()}}
+				a, b := start(t, lns[0], 1, nodes, quiet()), start(t, lns[1], 2, nodes, quiet())
+				term := raft.Term(1)
+				send := func() bool {
+					a.Send([]raft.Message{{Type: raft.MsgHeartbeat, From: 1, To: 2, Term: term}})
+					return b.received(term) > 0
 				}
-				time.Sleep(5 * time.Millisecond)
-			}
-			p.heal()
-			term++
-			took := await(t, 5*time.Second, "a message after the heal", send)
-			// It takes about one election timeout on an idle machine. If the pause between attempts doubled
-			// each time, it would take as long as the cut.
-			if took > 20*testET {
-				t.Errorf("the first message after the heal took %v, with an election timeout of %v", took, testET)
-			}
-			t.Logf("recovered %v after a cut of %v", took, length)
+				await(t, 10*time.Second, "a message before the cut", send)
+				p.cut()
+				term++
+				began := time.Now()
+				for time.Since(began) < length {
+					if send() {
+						t.Fatal("a message crossed the cut")
+					}
+					time.Sleep(5 * time.Millisecond)
+				}
+				p.heal()
+				term++
+				took := await(t, 5*time.Second, "a message after the heal", send)
+				// If the pause between attempts doubled each time, it would take as long as the cut.
+				if took > testET {
+					t.Errorf("the first message after the heal took %v, with an election timeout of %v", took, testET)
+				}
+			})
 		})
 	}
 }
 
 func TestDial_SilentPeer(t *testing.T) {
-	ln := listen(t)
-	silent := listen(t)
-	defer silent.Close()
-	start(t, ln, 1, []Node{{1, "a", ln.Addr().String()}, {2, "b", silent.Addr().String()}}, quiet())
-	began := time.Now()
-	for i := range 2 { // send a welcome, but never a pong
-		conn, err := silent.Accept()
-		if err != nil {
-			t.Fatal(err)
+	inVirtualTime(t, func(t *testing.T, network *pipes) {
+		ln := network.listen()
+		silent := network.listen()
+		defer silent.Close()
+		start(t, ln, 1, []Node{{1, "a", ln.Addr().String()}, {2, "b", silent.Addr().String()}}, quiet())
+		began := time.Now()
+		for i := range 2 { // send a welcome, but never a pong
+			conn, err := silent.Accept()
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			if kind, _, err := readFrame(bufio.NewReader(conn), maxHello); err != nil || kind != frameHello {
+				t.Fatalf("connection %d began with frame kind %d, %v", i, kind, err)
+			}
+			if _, err := conn.Write(appendFrame(nil, frameWelcome)); err != nil {
+				t.Fatal(err)
+			}
 		}
-		defer conn.Close()
-		if kind, _, err := readFrame(bufio.NewReader(conn), maxHello); err != nil || kind != frameHello {
-			t.Fatalf("connection %d began with frame kind %d, %v", i, kind, err)
+		// A new connection gets a ping. The silence counts from then.
+		want := pingInterval(testET) + silenceLimit(testET) + retryPause(testET, 2)
+		if took := time.Since(began); took != want {
+			t.Errorf("the second connection came after %v, want %v", took, want)
 		}
-		if _, err := conn.Write(appendFrame(nil, frameWelcome)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if took := time.Since(began); took < silenceLimit(testET) || took > 20*silenceLimit(testET) {
-		t.Errorf("the second connection came after %v, want a little more than %v", took, silenceLimit(testET))
-	}
+	})
 }
 
 // Each new connection means more work for a slow peer. 50 nodes on two cores once did nothing else.
 func TestDial_BacksOff(t *testing.T) {
-	ln, silent := listen(t), listen(t)
-	defer silent.Close()
-	start(t, ln, 1, []Node{{1, "a", ln.Addr().String()}, {2, "b", silent.Addr().String()}}, quiet())
-	var first time.Time
-	for i := range 4 {
-		conn, err := silent.Accept()
-		if err != nil {
-			t.Fatal(err)
+	inVirtualTime(t, func(t *testing.T, network *pipes) {
+		ln, silent := network.listen(), network.listen()
+		defer silent.Close()
+		start(t, ln, 1, []Node{{1, "a", ln.Addr().String()}, {2, "b", silent.Addr().String()}}, quiet())
+		var first time.Time
+		for i := range 4 {
+			conn, err := silent.Accept()
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			if i == 0 {
+				first = time.Now()
+			}
 		}
-		defer conn.Close()
-		if i == 0 {
-			first = time.Now()
+		if took, want := time.Since(first), (1+2+4)*silenceLimit(testET)+3*retryPause(testET, 2); took != want {
+			t.Errorf("the fourth connection came %v after the first, want %v", took, want)
 		}
-	}
-	if took, least := time.Since(first), 6*silenceLimit(testET); took < least {
-		t.Errorf("the fourth connection came %v after the first, want at least %v", took, least)
-	}
+	})
 }
 
 func TestPatience(t *testing.T) {
-	p := newAdaptiveTimeout(time.Second)
-	span := func() time.Duration { return time.Until(p.deadline()).Round(time.Second) }
-	p.noteSilence()
-	p.noteSilence()
-	if got := span(); got != 4*time.Second {
-		t.Errorf("after two silences: %v, want 4s", got)
-	}
-	p.noteAnswer(2 * time.Second)
-	if got := span(); got != 8*time.Second {
-		t.Errorf("after an answer that took 2s: %v, want 8s", got)
-	}
-	p.noteAnswer(time.Millisecond)
-	if got := span(); got != time.Second {
-		t.Errorf("after a fast answer: %v, want 1s", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		p := newAdaptiveTimeout(time.Second)
+		span := func() time.Duration { return time.Until(p.deadline()) }
+		p.noteSilence()
+		p.noteSilence()
+		if got := span(); got != 4*time.Second {
+			t.Errorf("after two silences: %v, want 4s", got)
+		}
+		p.noteAnswer(2 * time.Second)
+		if got := span(); got != 8*time.Second {
+			t.Errorf("after an answer that took 2s: %v, want 8s", got)
+		}
+		p.noteAnswer(time.Millisecond)
+		if got := span(); got != time.Second {
+			t.Errorf("after a fast answer: %v, want 1s", got)
+		}
+	})
 }
 
 func TestTransport_UnreachablePeer(t *testing.T) {
-	lns := []net.Listener{listen(t), listen(t)}
-	hole := listen(t) // the kernel accepts connections, but no process answers
-	defer hole.Close()
-	nodes := []Node{{1, "a", lns[0].Addr().String()}, {2, "b", lns[1].Addr().String()}, {3, "c", hole.Addr().String()}}
-	a, b := start(t, lns[0], 1, nodes, quiet()), start(t, lns[1], 2, nodes, quiet())
-	began := time.Now()
-	for range 10_000 {
-		a.Send([]raft.Message{{Type: raft.MsgAppend, From: 1, To: 3, Entries: []raft.Entry{{Data: make([]byte, 100)}}}})
-	}
-	a.Send([]raft.Message{{Type: raft.MsgAppend, From: 1, To: 2, Term: 5}})
-	await(t, 10*time.Second, "the message to the peer that is well", func() bool { return b.received(5) == 1 })
-	if took := time.Since(began); took > 10*time.Second {
-		t.Errorf("sending to a dead peer took %v", took)
-	}
-	if n := len(a.links.to(3).queue.take(nil)); n != shutLimit {
-		t.Errorf("%d messages wait for the dead peer, want the newest %d", n, shutLimit)
-	}
+	inVirtualTime(t, func(t *testing.T, network *pipes) {
+		lns := []net.Listener{network.listen(), network.listen()}
+		hole := network.listen() // the kernel accepts connections, but no process answers
+		defer hole.Close()
+		nodes := []Node{{1, "a", lns[0].Addr().String()}, {2, "b", lns[1].Addr().String()}, {3, "c", hole.Addr().String()}}
+		a, b := start(t, lns[0], 1, nodes, quiet()), start(t, lns[1], 2, nodes, quiet())
+		began := time.Now()
+		for range 10_000 {
+			a.Send([]raft.Message{{Type: raft.MsgAppend, From: 1, To: 3, Entries: []raft.Entry{{Data: make([]byte, 100)}}}})
+		}
+		a.Send([]raft.Message{{Type: raft.MsgAppend, From: 1, To: 2, Term: 5}})
+		await(t, 10*time.Second, "the message to the peer that is well", func() bool { return b.received(5) == 1 })
+		if took := time.Since(began); took > time.Millisecond { // one poll
+			t.Errorf("sending to a dead peer took %v", took)
+		}
+		if n := len(a.links.to(3).queue.take(nil)); n != shutLimit {
+			t.Errorf("%d messages wait for the dead peer, want the newest %d", n, shutLimit)
+		}
+	})
 }
 
 // lockedBuffer collects log lines.

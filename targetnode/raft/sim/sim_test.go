@@ -130,11 +130,11 @@ func TestSchedules_FindDefects(t *testing.T) {
 		t.Skip("it searches thousands of schedules for each defect")
 	}
 	for _, d := range raft.KnownDefects() {
+		violates, listed := violations[d.Name]
+		if !listed && d.Shown != "simulator" {
+			continue // a scenario or another test shows it
+		}
 		t.Run(d.Name, func(t *testing.T) {
-			violates, listed := violations[d.Name]
-			if !listed && d.Shown != "simulator" {
-				t.Skip("it is shown by ", d.Shown)
-			}
 			if !listed {
 				t.Fatal("the test does not say what it violates")
 			}
