@@ -110,26 +110,20 @@ func TestRaftKVDefects(t *testing.T) {
 	}
 }
 
-// The scenario that the README shows is one.
-func TestReadme_Scenario(t *testing.T) {
-	text, err := os.ReadFile("../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, from, found := strings.Cut(string(text), "    name: stale-read-local\n")
-	if !found {
-		t.Fatal("the README shows no scenario any more")
-	}
-	var scenario strings.Builder
-	scenario.WriteString("name: stale-read-local\n")
-	for line := range strings.Lines(from) {
-		indented, ok := strings.CutPrefix(line, "    ")
-		if !ok {
-			break
+// The scenarios that the README and the reference begin with are free of mistakes.
+func TestDocs_Scenarios(t *testing.T) {
+	for _, page := range []string{"../README.md", "../docs/scenarios.md"} {
+		text, err := os.ReadFile(page)
+		if err != nil {
+			t.Fatal(err)
 		}
-		scenario.WriteString(indented)
-	}
-	if _, err := Parse("../README.md", []byte(scenario.String())); err != nil {
-		t.Error(err)
+		_, from, found := strings.Cut(string(text), "```yaml\n")
+		if !found {
+			t.Fatalf("%s shows no scenario", page)
+		}
+		scenario, _, _ := strings.Cut(from, "```")
+		if _, err := Parse(page, []byte(scenario)); err != nil {
+			t.Error(err)
+		}
 	}
 }
