@@ -64,13 +64,8 @@ type Asker interface {
 // and long enough not to load the system.
 const repeatPause = 20 * time.Millisecond
 
-func (a *Ask) String() string { return "ask: " + inOneLine(a) }
-
-// MarshalYAML writes the operation on one line.
-func (a *Ask) MarshalYAML() (any, error) {
-	type plain Ask
-	return flowFields((*plain)(a))
-}
+func (a *Ask) String() string            { return "ask: " + inOneLine(a) }
+func (a *Ask) MarshalYAML() (any, error) { return flowFields(*a) }
 
 func (a *Ask) check(nodes []string, d *strictyaml.Document) {
 	if fs := []string{history.Read, history.Write, history.Append}; !slices.Contains(fs, a.F) {

@@ -25,14 +25,9 @@ const (
 	minRateChange    = 0.01
 )
 
-func (c *Clock) Kind() string   { return "clock" }
-func (c *Clock) String() string { return "clock: " + inOneLine(c) }
-
-// MarshalYAML writes both fields on one line.
-func (c *Clock) MarshalYAML() (any, error) {
-	type plain Clock
-	return flowFields((*plain)(c))
-}
+func (c *Clock) Kind() string              { return "clock" }
+func (c *Clock) String() string            { return "clock: " + inOneLine(c) }
+func (c *Clock) MarshalYAML() (any, error) { return flowFields(*c) }
 
 // Check reports missing nodes, and a rate that cannot be measured.
 func (c *Clock) Check(nodes []string, d *strictyaml.Document) {

@@ -16,14 +16,9 @@ type Corrupt struct {
 	Links Arrows  `yaml:"links"`
 }
 
-func (c *Corrupt) Kind() string   { return "corrupt" }
-func (c *Corrupt) String() string { return fmt.Sprintf("corrupt: {of: %s, links: %s}", c.Of, c.Links) }
-
-// MarshalYAML writes both fields on one line.
-func (c *Corrupt) MarshalYAML() (any, error) {
-	type plain Corrupt
-	return flowFields((*plain)(c))
-}
+func (c *Corrupt) Kind() string              { return "corrupt" }
+func (c *Corrupt) String() string            { return fmt.Sprintf("corrupt: {of: %s, links: %s}", c.Of, c.Links) }
+func (c *Corrupt) MarshalYAML() (any, error) { return flowFields(*c) }
 
 // Check reports a missing share, and links to nodes that do not exist.
 func (c *Corrupt) Check(nodes []string, d *strictyaml.Document) {

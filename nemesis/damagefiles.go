@@ -24,15 +24,9 @@ type DamageFiles struct {
 // FileDamages returns what can happen to the files.
 func FileDamages() []string { return []string{string(cluster.FlipBits), string(cluster.Truncate)} }
 
-func (f *DamageFiles) Kind() string { return "damage-files" }
-
-func (f *DamageFiles) String() string { return "damage-files: " + inOneLine(f) }
-
-// MarshalYAML writes the fields on one line.
-func (f *DamageFiles) MarshalYAML() (any, error) {
-	type plain DamageFiles
-	return flowFields((*plain)(f))
-}
+func (f *DamageFiles) Kind() string              { return "damage-files" }
+func (f *DamageFiles) String() string            { return "damage-files: " + inOneLine(f) }
+func (f *DamageFiles) MarshalYAML() (any, error) { return flowFields(*f) }
 
 // Check reports missing fields and an invalid pattern.
 func (f *DamageFiles) Check(nodes []string, d *strictyaml.Document) {

@@ -24,14 +24,9 @@ const (
 	mostDelay  = 5 * time.Second
 )
 
-func (l *Delay) Kind() string   { return "delay" }
-func (l *Delay) String() string { return "delay: " + inOneLine(l) }
-
-// MarshalYAML writes the fields on one line.
-func (l *Delay) MarshalYAML() (any, error) {
-	type plain Delay
-	return flowFields((*plain)(l))
-}
+func (l *Delay) Kind() string              { return "delay" }
+func (l *Delay) String() string            { return "delay: " + inOneLine(l) }
+func (l *Delay) MarshalYAML() (any, error) { return flowFields(*l) }
 
 // Check reports missing fields, links to nodes that do not exist, and delays that cannot be proved.
 func (l *Delay) Check(nodes []string, d *strictyaml.Document) {

@@ -39,14 +39,9 @@ type Failpoint struct {
 	UpTo string `yaml:"up-to,omitempty"`
 }
 
-func (f *Failpoint) Kind() string   { return "failpoint" }
-func (f *Failpoint) String() string { return "failpoint: " + inOneLine(f) }
-
-// MarshalYAML writes the failpoint on one line.
-func (f *Failpoint) MarshalYAML() (any, error) {
-	type plain Failpoint
-	return flowFields((*plain)(f))
-}
+func (f *Failpoint) Kind() string              { return "failpoint" }
+func (f *Failpoint) String() string            { return "failpoint: " + inOneLine(f) }
+func (f *Failpoint) MarshalYAML() (any, error) { return flowFields(*f) }
 
 // Check reports a missing name, action or node. Only the target knows which failpoints exist.
 func (f *Failpoint) Check(nodes []string, d *strictyaml.Document) {

@@ -40,15 +40,9 @@ type SlowDisk struct {
 // leastSlow is the shortest delay that differs clearly from what a busy machine does by itself.
 const leastSlow = 50 * time.Millisecond
 
-func (s *SlowDisk) Kind() string { return "slow-disk" }
-
-func (s *SlowDisk) String() string { return "slow-disk: " + inOneLine(s) }
-
-// MarshalYAML writes both fields on one line.
-func (s *SlowDisk) MarshalYAML() (any, error) {
-	type plain SlowDisk
-	return flowFields((*plain)(s))
-}
+func (s *SlowDisk) Kind() string              { return "slow-disk" }
+func (s *SlowDisk) String() string            { return "slow-disk: " + inOneLine(s) }
+func (s *SlowDisk) MarshalYAML() (any, error) { return flowFields(*s) }
 
 // Check reports missing nodes, and a delay that cannot be proved.
 func (s *SlowDisk) Check(nodes []string, d *strictyaml.Document) {

@@ -41,14 +41,9 @@ func (p Percent) String() string { return strconv.Itoa(int(p)) + "%" }
 // MarshalText writes what UnmarshalText reads.
 func (p Percent) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
 
-func (l *Loss) Kind() string   { return "loss" }
-func (l *Loss) String() string { return fmt.Sprintf("loss: {of: %s, links: %s}", l.Of, l.Links) }
-
-// MarshalYAML writes both fields on one line.
-func (l *Loss) MarshalYAML() (any, error) {
-	type plain Loss
-	return flowFields((*plain)(l))
-}
+func (l *Loss) Kind() string              { return "loss" }
+func (l *Loss) String() string            { return fmt.Sprintf("loss: {of: %s, links: %s}", l.Of, l.Links) }
+func (l *Loss) MarshalYAML() (any, error) { return flowFields(*l) }
 
 // Check reports a missing share, and links to nodes that do not exist.
 func (l *Loss) Check(nodes []string, d *strictyaml.Document) {

@@ -21,11 +21,7 @@ func (o *OneWay) String() string {
 	return "one-way: {from: " + o.From.String() + ", to: " + o.To.String() + "}"
 }
 
-// MarshalYAML writes the two groups on one line.
-func (o *OneWay) MarshalYAML() (any, error) {
-	type plain OneWay
-	return flowFields((*plain)(o))
-}
+func (o *OneWay) MarshalYAML() (any, error) { return flowFields(*o) }
 
 // Check reports a missing group, and nodes that are in both.
 func (o *OneWay) Check(nodes []string, d *strictyaml.Document) {

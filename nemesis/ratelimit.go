@@ -53,11 +53,7 @@ func (r *RateLimit) String() string {
 	return fmt.Sprintf("rate-limit: {to: %s, links: %s}", r.To, r.Links)
 }
 
-// MarshalYAML writes both fields on one line.
-func (r *RateLimit) MarshalYAML() (any, error) {
-	type plain RateLimit
-	return flowFields((*plain)(r))
-}
+func (r *RateLimit) MarshalYAML() (any, error) { return flowFields(*r) }
 
 // Check reports a missing rate, and links to nodes that do not exist.
 func (r *RateLimit) Check(nodes []string, d *strictyaml.Document) {

@@ -26,14 +26,9 @@ type Run struct {
 // usualWithin is the default time limit of a command.
 const usualWithin = 10 * time.Second
 
-func (r *Run) Kind() string   { return "run" }
-func (r *Run) String() string { return "run: " + inOneLine(r) }
-
-// MarshalYAML writes it on one line.
-func (r *Run) MarshalYAML() (any, error) {
-	type plain Run
-	return flowFields((*plain)(r))
-}
+func (r *Run) Kind() string              { return "run" }
+func (r *Run) String() string            { return "run: " + inOneLine(r) }
+func (r *Run) MarshalYAML() (any, error) { return flowFields(*r) }
 
 // Check reports a missing command, and selectors of several nodes.
 func (r *Run) Check(nodes []string, d *strictyaml.Document) {

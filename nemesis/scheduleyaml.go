@@ -244,7 +244,8 @@ func (s Step) marshal(n *yaml.Node) error {
 	return add(n, span, s.For.String())
 }
 
-// flowFields encodes a struct as YAML on one line.
+// flowFields writes the fields of a struct on one line. A MarshalYAML with a pointer receiver
+// passes the struct itself, which does not have that method.
 func flowFields(v any) (*yaml.Node, error) {
 	var n yaml.Node
 	err := n.Encode(v)

@@ -30,14 +30,9 @@ const (
 	mostSet  = 50 * 365 * 24 * time.Hour
 )
 
-func (w *WallClock) Kind() string   { return "wall-clock" }
-func (w *WallClock) String() string { return "wall-clock: " + inOneLine(w) }
-
-// MarshalYAML writes the fault on one line.
-func (w *WallClock) MarshalYAML() (any, error) {
-	type plain WallClock
-	return flowFields((*plain)(w))
-}
+func (w *WallClock) Kind() string              { return "wall-clock" }
+func (w *WallClock) String() string            { return "wall-clock: " + inOneLine(w) }
+func (w *WallClock) MarshalYAML() (any, error) { return flowFields(*w) }
 
 // Check reports missing nodes, and a change that cannot be measured.
 func (w *WallClock) Check(nodes []string, d *strictyaml.Document) {
