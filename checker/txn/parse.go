@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 
@@ -9,26 +8,13 @@ import (
 )
 
 // action is the kind of a step: a read, an append or a write.
-type action uint8
+type action = history.AccessKind
 
 const (
-	reads action = iota
-	appends
-	writes
+	reads   = history.Reads
+	appends = history.Appends
+	writes  = history.Writes
 )
-
-// parseAction accepts the names that Elle and Knossos use.
-func parseAction(f []byte) (action, bool) {
-	switch string(bytes.TrimPrefix(f, []byte(":"))) { // EDN keywords keep their colon
-	case "r", "read":
-		return reads, true
-	case "append":
-		return appends, true
-	case "w", "write":
-		return writes, true
-	}
-	return 0, false
-}
 
 // scanner parses the text of a transaction, [["append","x",1],["r","x",[1]]], without allocating.
 // It only accepts the spelling that history.Canonical returns. It skips values without looking at
@@ -71,7 +57,7 @@ func (s *scanner) next() (p parsedStep, last bool, err error) {
 	}
 	verb, is := s.text[from:s.at], false
 	if len(verb) > 2 && verb[0] == '"' {
-		p.action, is = parseAction(verb[1 : len(verb)-1])
+		p.action, is = history.KindOfAccess(string(verb[1 : len(verb)-1]))
 	}
 	if !is || !s.accept(',') {
 		return p, false, s.syntaxError()
