@@ -35,12 +35,12 @@ type binned struct {
 // newBinned counts every operation at its end. For info, this is the time when the client gave up.
 // The parts have a round length, and about twenty operations each if the run is long enough.
 func newBinned(h *history.History) binned {
-	want := clampInt(len(h.Operations)/20, 24, maxBins/4)
+	want := clamp(len(h.Operations)/20, 24, maxBins/4)
 	b := binned{width: axisStep(max(h.End, time.Millisecond), want), end: h.End}
-	n := clampInt(int((h.End+b.width/2)/b.width), 1, maxBins) // a short remainder belongs to the last
+	n := clamp(int((h.End+b.width/2)/b.width), 1, maxBins) // a short remainder belongs to the last
 	b.bins = make([]bin, n)
 	for _, o := range h.Operations {
-		b.bins[clampInt(int(ended(o, h.End)/b.width), 0, n-1)].add(o)
+		b.bins[clamp(int(ended(o, h.End)/b.width), 0, n-1)].add(o)
 	}
 	for i, x := range b.bins {
 		from, to := b.stretch(i)
@@ -79,7 +79,7 @@ func (b *bin) add(o history.Operation) {
 }
 
 func bucket(d time.Duration) int {
-	return clampInt(int(math.Log10(max(1, float64(d)/lowestNanos))*perDecade), 0, buckets-1)
+	return clamp(int(math.Log10(max(1, float64(d)/lowestNanos))*perDecade), 0, buckets-1)
 }
 
 // quantile is the latency that a share q of the ok operations did not exceed. Within a bucket it
@@ -97,5 +97,3 @@ func (b bin) quantile(q float64) (d time.Duration, ok bool) {
 	}
 	return time.Duration(lowestNanos * math.Pow(10, float64(buckets)/perDecade)), true
 }
-
-func clampInt(v, lo, hi int) int { return max(lo, min(v, hi)) }

@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"schism/history"
@@ -111,7 +112,7 @@ func spread(want []float64, width, lo, hi float64) []float64 {
 	return out
 }
 
-func clamp(x, lo, hi float64) float64 { return max(lo, min(x, hi)) }
+func clamp[T int | float64](x, lo, hi T) T { return max(lo, min(x, hi)) }
 
 // clientLanes stacks the lanes and returns the lower edge of the last one.
 func (sc *scene) clientLanes(s story, y float64) float64 {
@@ -162,17 +163,10 @@ func laneName(who string, brief bool) string {
 	if who == "final read" {
 		return "final"
 	}
-	if after, ok := cutPrefix(who, "client "); ok {
+	if after, ok := strings.CutPrefix(who, "client "); ok {
 		return "c" + after
 	}
 	return who
-}
-
-func cutPrefix(s, prefix string) (string, bool) {
-	if len(s) > len(prefix) && s[:len(prefix)] == prefix {
-		return s[len(prefix):], true
-	}
-	return s, false
 }
 
 func (sc *scene) rowName(text string, middle float64) label {
