@@ -4,12 +4,12 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"schism/checker"
 )
 
 // instant formats a time since the start of the run: in seconds, with milliseconds.
-func instant(t time.Duration) string {
-	return strconv.FormatFloat(t.Seconds(), 'f', 3, 64) + " s"
-}
+func instant(t time.Duration) string { return checker.ShowTime(t) }
 
 // span formats a duration with three significant digits, in a suitable unit.
 func span(d time.Duration) string {
