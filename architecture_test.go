@@ -22,6 +22,7 @@ var imports = []struct {
 }{
 	{"schism/clock", []string{}},
 	{"schism/internal/testenv", []string{}},
+	{"schism/internal/nodeset", []string{}},
 	{"schism/history/...", []string{"schism/history"}},
 	{"schism/configs/...", []string{}},
 	{"schism/cluster", []string{}},
@@ -29,9 +30,9 @@ var imports = []struct {
 	{"schism/cluster/clustertest", []string{"schism/cluster/...", "schism/internal/testenv"}},
 	{"schism/cluster/...", []string{"schism/cluster/..."}},
 	{"schism/docker/...", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/wallclock",
-		"schism/docker/..."}},
+		"schism/docker/...", "schism/internal/nodeset"}},
 	{"schism/kubernetes/...", []string{"schism/cluster", "schism/docker/mesh", "schism/docker/netagent",
-		"schism/kubernetes"}},
+		"schism/kubernetes", "schism/internal/nodeset"}},
 	{"schism/workload/...", []string{"schism/clock", "schism/history"}},
 	{"schism/checker/judge", []string{
 		"schism/history", "schism/history/importers", "schism/checker/...", "schism/configs/strictyaml",
@@ -39,6 +40,7 @@ var imports = []struct {
 	{"schism/checker/...", []string{"schism/history", "schism/checker/..."}},
 	{"schism/nemesis/...", []string{
 		"schism/clock", "schism/cluster", "schism/cluster/templates", "schism/configs/strictyaml", "schism/history",
+		"schism/internal/nodeset",
 		"schism/workload", // the rate of the clients, which the schedule can change
 	}},
 	{"schism/targetnode/...", []string{"schism/targetnode/..."}},

@@ -15,6 +15,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/mesh"
+	"schism/internal/nodeset"
 )
 
 // Cluster is the containers of a run. It implements cluster.Cluster.
@@ -94,14 +95,7 @@ func (n *node) address(i int) string {
 	return net.JoinHostPort(n.ip.String(), strconv.Itoa(n.number(i)))
 }
 
-func (c *Cluster) node(name string) (*node, error) {
-	for _, n := range c.nodes {
-		if n.name == name {
-			return n, nil
-		}
-	}
-	return nil, fmt.Errorf("docker: no node %q among %v", name, c.spec.Nodes)
-}
+func (c *Cluster) node(name string) (*node, error) { return nodeset.Find("docker", c.nodes, name) }
 
 // StartNode implements cluster.Cluster.
 func (c *Cluster) StartNode(ctx context.Context, name string) error {
@@ -131,38 +125,17 @@ func (c *Cluster) Hint(name string) string {
 
 // at calls do for the node of this name, and adds the name to its error.
 func (c *Cluster) at(name string, do func(*node) error) error {
-	n, err := c.node(name)
-	if err != nil {
-		return err
-	}
-	if err := do(n); err != nil {
-		return fmt.Errorf("docker: %s: %w", name, err)
-	}
-	return nil
-}
-
-// each calls do for all nodes at the same time.
-func (c *Cluster) each(do func(*node) error) error {
-	tasks := make([]func() error, len(c.nodes))
-	for i, n := range c.nodes {
-		tasks[i] = func() error {
-			if err := do(n); err != nil {
-				return fmt.Errorf("%s: %w", n.name, err)
-			}
-			return nil
-		}
-	}
-	return mesh.Together(tasks...)
+	return nodeset.At("docker", c.nodes, name, do)
 }
 
 // Close implements cluster.Cluster.
 func (c *Cluster) Close(ctx context.Context) error {
 	c.Closing.Store(true)
-	err := c.each(func(n *node) error { return n.remove(ctx) })
+	err := nodeset.Each(c.nodes, func(n *node) error { return n.remove(ctx) })
 	if c.spec.Program.Compose != nil && len(c.networks) > 0 { // else the run's name may be another one's
 		err = errors.Join(err, c.removeServices(ctx))
 	}
-	err = errors.Join(err, c.each(func(n *node) error { return n.removeHolder(ctx) }))
+	err = errors.Join(err, nodeset.Each(c.nodes, func(n *node) error { return n.removeHolder(ctx) }))
 	c.networks = slices.DeleteFunc(c.networks, func(id string) bool {
 		removeErr := c.runtime.removeNetwork(ctx, id)
 		if removeErr == nil || errdefs.IsNotFound(removeErr) {

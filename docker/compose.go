@@ -24,6 +24,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/mesh"
+	"schism/internal/nodeset"
 )
 
 // upTime bounds `docker compose up`, which waits for the dependencies between services.
@@ -84,7 +85,7 @@ func (c *Cluster) composeUp(ctx context.Context) error {
 		return err
 	}
 	if c.spec.FaultyDisks { // not earlier: docker compose writes configs and secrets when it starts a service
-		if err := c.each(func(n *node) error { return n.saveDisk(ctx) }); err != nil {
+		if err := nodeset.Each(c.nodes, func(n *node) error { return n.saveDisk(ctx) }); err != nil {
 			return err
 		}
 	}
@@ -147,7 +148,7 @@ func (c *Cluster) createServices(ctx context.Context) error {
 	if err := c.compose(whole, "create", "--no-build"); err != nil {
 		return err
 	}
-	return c.each(func(n *node) error {
+	return nodeset.Each(c.nodes, func(n *node) error {
 		seen, err := c.runtime.engine.ContainerInspect(ctx, c.name(n.name))
 		if err != nil {
 			return fmt.Errorf("docker compose made no container for it: %w", err)

@@ -17,6 +17,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/mesh"
+	"schism/internal/nodeset"
 )
 
 // firstPort is that of a program's first port; the others follow. Every node has an address of its
@@ -93,7 +94,7 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	if err := c.startHolders(ctx, holderImage, c.usualHolder); err != nil {
 		return err
 	}
-	if err := c.each(func(n *node) error { return c.createNode(ctx, n) }); err != nil {
+	if err := nodeset.Each(c.nodes, func(n *node) error { return c.createNode(ctx, n) }); err != nil {
 		return err
 	}
 	return c.allReady(ctx, func(n *node, ctx context.Context) error {
@@ -112,7 +113,7 @@ func (c *Cluster) allReady(ctx context.Context, ready func(*node, context.Contex
 	}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	err := c.each(func(n *node) error {
+	err := nodeset.Each(c.nodes, func(n *node) error {
 		err := ready(n, ctx)
 		if err != nil {
 			fail(fmt.Errorf("%s: %w", n.name, err))
@@ -169,7 +170,7 @@ func (c *Cluster) startHolders(ctx context.Context, image string, setup func(*no
 	if c.forwarded, err = c.mustPublish(ctx, setup(c.nodes[0]).networks[0].network); err != nil {
 		return err
 	}
-	if err := c.each(func(n *node) error { return c.startHolder(ctx, n, image, setup(n)) }); err != nil {
+	if err := nodeset.Each(c.nodes, func(n *node) error { return c.startHolder(ctx, n, image, setup(n)) }); err != nil {
 		return err
 	}
 	return c.checkReachable(ctx)

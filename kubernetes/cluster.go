@@ -14,6 +14,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/mesh"
+	"schism/internal/nodeset"
 )
 
 // Cluster is the pods of a run. It implements cluster.Cluster.
@@ -57,7 +58,7 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	if c.spec.Program.Running {
 		find = (*node).find
 	}
-	err := c.each(func(n *node) error {
+	err := nodeset.Each(c.nodes, func(n *node) error {
 		if err := n.openLog(); err != nil {
 			return err
 		}
@@ -73,7 +74,7 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 		time.Since(began).Round(time.Millisecond))
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	err = c.each(func(n *node) error {
+	err = nodeset.Each(c.nodes, func(n *node) error {
 		err := n.program.begin(ctx)
 		if err == nil {
 			err = n.awaitReady(ctx)
@@ -122,7 +123,7 @@ func (c *Cluster) startAgents(ctx context.Context) error {
 	if err := mesh.Together(tasks...); err != nil {
 		return err
 	}
-	return c.each(func(n *node) error { return n.startAgent(ctx) })
+	return nodeset.Each(c.nodes, func(n *node) error { return n.startAgent(ctx) })
 }
 
 // create makes a pod in the namespace of schism, and remembers it for Close.
@@ -238,25 +239,11 @@ func (c *Cluster) Address(name, port string) string {
 	return n.address(i)
 }
 
-func (c *Cluster) node(name string) (*node, error) {
-	for _, n := range c.nodes {
-		if n.Name == name {
-			return n, nil
-		}
-	}
-	return nil, fmt.Errorf("kubernetes: no node %q among %v", name, c.spec.Nodes)
-}
+func (c *Cluster) node(name string) (*node, error) { return nodeset.Find("kubernetes", c.nodes, name) }
 
 // at calls do for the node of this name, and adds the name to its error.
 func (c *Cluster) at(name string, do func(*node) error) error {
-	n, err := c.node(name)
-	if err != nil {
-		return err
-	}
-	if err := do(n); err != nil {
-		return fmt.Errorf("kubernetes: %s: %w", name, err)
-	}
-	return nil
+	return nodeset.At("kubernetes", c.nodes, name, do)
 }
 
 // StartNode implements cluster.Cluster.
@@ -311,7 +298,7 @@ func (c *Cluster) Hint(name string) string {
 func (c *Cluster) Close(ctx context.Context) error {
 	c.Closing.Store(true)
 	c.end()
-	err := c.each(func(n *node) error { return n.end(ctx) })
+	err := nodeset.Each(c.nodes, func(n *node) error { return n.end(ctx) })
 	c.making.Lock()
 	defer c.making.Unlock()
 	c.made = slices.DeleteFunc(c.made, func(name string) bool {
@@ -326,18 +313,4 @@ func (c *Cluster) Close(ctx context.Context) error {
 		return fmt.Errorf("kubernetes: run %s was not removed completely: %w", c.spec.Run, err)
 	}
 	return nil
-}
-
-// each calls do for all nodes at the same time.
-func (c *Cluster) each(do func(*node) error) error {
-	tasks := make([]func() error, len(c.nodes))
-	for i, n := range c.nodes {
-		tasks[i] = func() error {
-			if err := do(n); err != nil {
-				return fmt.Errorf("%s: %w", n.Name, err)
-			}
-			return nil
-		}
-	}
-	return mesh.Together(tasks...)
 }

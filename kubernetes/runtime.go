@@ -14,6 +14,7 @@ import (
 	"regexp"
 
 	"schism/cluster"
+	"schism/internal/nodeset"
 )
 
 // Options say where and with what a Runtime works.
@@ -92,7 +93,7 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 func (r *Runtime) Locate(ctx context.Context, spec cluster.Spec) (cluster.Cluster, error) {
 	c := newCluster(r, spec)
 	defer c.end()
-	return c, c.each(func(n *node) error {
+	return c, nodeset.Each(c.nodes, func(n *node) error {
 		seen, err := c.awaitPod(ctx, c.namespace, n.Name)
 		if err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // Clock changes the rate of the nodes' monotonic clocks: 0.1 is a tenth of the real speed. The
@@ -72,7 +73,7 @@ func (b *setRates) Describe() history.Fault {
 
 // Before returns an error unless all clocks run at the normal rate.
 func (b *setRates) Before(ctx context.Context, e *Env) error {
-	return together(b.nodes, func(node string) error {
+	return nodeset.Each(b.nodes, func(node string) error {
 		p, err := measurePace(ctx, e, node, 1, b.rate)
 		if err == nil && !p.holds(1) {
 			err = fmt.Errorf("its clock already has the wrong rate, at %s", p)
@@ -86,7 +87,7 @@ func (b *setRates) Apply(ctx context.Context, e *Env) error { return b.set(ctx, 
 func (b *setRates) Undo(ctx context.Context, e *Env) error { return b.set(ctx, e, 1) }
 
 func (b *setRates) set(ctx context.Context, e *Env, rate float64) error {
-	return together(b.nodes, func(node string) error {
+	return nodeset.Each(b.nodes, func(node string) error {
 		_, err := e.reach(ctx, node, func() error { return e.Control.SetRate(ctx, node, rate) })
 		return err // a node that is down starts with a clock at the normal rate
 	})
@@ -109,7 +110,7 @@ func (b *setRates) Gone(ctx context.Context, e *Env) (bool, string, error) {
 // all measures whether every clock runs at the first rate and not at the other one.
 func (b *setRates) all(ctx context.Context, e *Env, nodes []string, rate, other float64) (bool, string, error) {
 	paces := make([]pace, len(nodes))
-	err := together(nodes, func(node string) (err error) {
+	err := nodeset.Each(nodes, func(node string) (err error) {
 		paces[slices.Index(nodes, node)], err = measurePace(ctx, e, node, rate, other)
 		return err
 	})

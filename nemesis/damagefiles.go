@@ -11,6 +11,7 @@ import (
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
+	"schism/internal/nodeset"
 )
 
 // DamageFiles changes files of stopped nodes for good: a disk that decays, or a file that was only
@@ -128,7 +129,7 @@ type copyDisks struct {
 func (c *copyDisks) Before(context.Context, *Env) error { return nil }
 
 func (c *copyDisks) Apply(ctx context.Context, e *Env) error {
-	err := together(c.nodes, func(node string) error { return e.Cluster.CopyDisk(ctx, node) })
+	err := nodeset.Each(c.nodes, func(node string) error { return e.Cluster.CopyDisk(ctx, node) })
 	c.copied = err == nil
 	return err
 }

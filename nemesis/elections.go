@@ -10,6 +10,7 @@ import (
 
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // HoldElections stops the election timers of nodes, so that they start an election only if the
@@ -120,7 +121,7 @@ func (h *holdTimers) Undo(ctx context.Context, e *Env) error {
 
 // order stops or starts the timers of the living nodes. The others get the order when they start.
 func (h *holdTimers) order(ctx context.Context, e *Env, nodes []string, hold bool) error {
-	return together(nodes, func(node string) error {
+	return nodeset.Each(nodes, func(node string) error {
 		_, err := e.reach(ctx, node, func() error { return e.Control.HoldElection(ctx, node, hold) })
 		return err
 	})

@@ -10,6 +10,7 @@ import (
 
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // What a failpoint does when the node reaches it.
@@ -121,7 +122,7 @@ func (t *trapNodes) Apply(ctx context.Context, e *Env) error {
 	if t.spec.Action == ActionCrash {
 		_ = e.down.change(t.nodes, +1, func(_, _ []string) error { return nil })
 	}
-	return together(t.nodes, func(node string) error {
+	return nodeset.Each(t.nodes, func(node string) error {
 		own := trap
 		if t.spec.UpTo != "" {
 			index, err := e.indexOf(ctx, node, t.spec.UpTo)
@@ -191,10 +192,10 @@ func (t *trapNodes) Undo(ctx context.Context, e *Env) error {
 		return err
 	}
 	if t.spec.Action != ActionCrash {
-		return together(t.nodes, disarm)
+		return nodeset.Each(t.nodes, disarm)
 	}
-	return errors.Join(together(t.nodes, disarm), e.down.change(t.nodes, -1, func(_, changed []string) error {
-		return together(changed, func(node string) error { return t.revive(ctx, e, node) })
+	return errors.Join(nodeset.Each(t.nodes, disarm), e.down.change(t.nodes, -1, func(_, changed []string) error {
+		return nodeset.Each(changed, func(node string) error { return t.revive(ctx, e, node) })
 	}))
 }
 

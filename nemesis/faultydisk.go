@@ -13,6 +13,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // FullDisk lets nothing more fit on the disks of nodes. What is there can be read, changed and
@@ -136,7 +137,7 @@ func (f *failDisks) hold(ctx context.Context, e *Env, by int) error {
 		own = append(own, failedDisk{node, f.fault})
 	}
 	return e.diskFaults.change(own, by, func(held, _ []failedDisk) error {
-		return together(f.nodes, func(node string) error { return e.Cluster.SetDiskFault(ctx, node, worst(held, node)) })
+		return nodeset.Each(f.nodes, func(node string) error { return e.Cluster.SetDiskFault(ctx, node, worst(held, node)) })
 	})
 }
 
@@ -164,7 +165,7 @@ func (f *failDisks) Undo(ctx context.Context, e *Env) error {
 		return err
 	}
 	err = e.down.change(f.nodes, -1, func(_, changed []string) error {
-		return together(changed, func(node string) error {
+		return nodeset.Each(changed, func(node string) error {
 			if err := e.Cluster.KillNode(ctx, node); err != nil {
 				return err
 			}

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // namedOperations holds all named operations that the schedule has sent.
@@ -83,7 +84,7 @@ func (e *Env) holders(ctx context.Context, name string) (history.Holders, error)
 	}
 	nodes := e.Cluster.Nodes()
 	holds := make([]bool, len(nodes))
-	err = together(nodes, func(node string) error {
+	err = nodeset.Each(nodes, func(node string) error {
 		i := slices.Index(nodes, node)
 		up, err := e.running(ctx, node)
 		if err != nil {

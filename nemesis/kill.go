@@ -2,15 +2,14 @@ package nemesis
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
 	"gopkg.in/yaml.v3"
 
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // Kill ends nodes with SIGKILL, all at once. They start again, with their data, when the fault
@@ -54,7 +53,7 @@ func (k *killNodes) Before(ctx context.Context, e *Env) error {
 // but alive until it crashes. Killing a node that is down has no effect.
 func (k *killNodes) Apply(ctx context.Context, e *Env) error {
 	return e.down.change(k.nodes, +1, func(_, _ []string) error {
-		return together(k.nodes, func(node string) error { return e.Cluster.KillNode(ctx, node) })
+		return nodeset.Each(k.nodes, func(node string) error { return e.Cluster.KillNode(ctx, node) })
 	})
 }
 
@@ -71,7 +70,7 @@ func (k *killNodes) Bites(ctx context.Context, e *Env) (bool, string, error) {
 
 func (k *killNodes) Undo(ctx context.Context, e *Env) error {
 	return e.down.change(k.nodes, -1, func(_, changed []string) error {
-		return together(changed, func(node string) error { return e.start(ctx, node) })
+		return nodeset.Each(changed, func(node string) error { return e.start(ctx, node) })
 	})
 }
 
@@ -101,22 +100,6 @@ func (k *killNodes) filter(ctx context.Context, e *Env, running bool) ([]string,
 		}
 	}
 	return nodes, nil
-}
-
-// together calls do for all nodes at once, and returns all errors.
-func together(nodes []string, do func(node string) error) error {
-	errs := make([]error, len(nodes))
-	var group errgroup.Group
-	for i, node := range nodes {
-		group.Go(func() error {
-			if err := do(node); err != nil {
-				errs[i] = fmt.Errorf("%s: %w", node, err)
-			}
-			return nil
-		})
-	}
-	_ = group.Wait() // its functions return nil; errs has all errors
-	return errors.Join(errs...)
 }
 
 // Restart ends nodes with SIGKILL and starts them again at once.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // lastingDamage is the common part of strikes that damage the disks of stopped nodes. The damage
@@ -38,7 +39,7 @@ func (l *lastingDamage) strike(ctx context.Context, e *Env, do func(i int, node 
 	}
 	l.held = true
 	return e.down.change(l.nodes, +1, func(_, _ []string) error {
-		return together(l.nodes, func(node string) error {
+		return nodeset.Each(l.nodes, func(node string) error {
 			r, err := do(slices.Index(l.nodes, node), node)
 			if err == nil {
 				e.damaged.add(node, r)
@@ -55,7 +56,7 @@ func (l *lastingDamage) Undo(ctx context.Context, e *Env) error {
 		return nil
 	}
 	return e.down.change(l.nodes, -1, func(_, changed []string) error {
-		return together(changed, func(node string) error { return e.start(ctx, node) })
+		return nodeset.Each(changed, func(node string) error { return e.start(ctx, node) })
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // Pause freezes nodes as SIGSTOP does. This is different from a partition: the kernel still accepts
@@ -57,7 +58,7 @@ func (p *pauseNodes) Before(ctx context.Context, e *Env) error {
 
 func (p *pauseNodes) Apply(ctx context.Context, e *Env) error {
 	return e.paused.change(p.nodes, +1, func(_, changed []string) error {
-		return together(changed, func(node string) error { return e.Cluster.PauseNode(ctx, node) })
+		return nodeset.Each(changed, func(node string) error { return e.Cluster.PauseNode(ctx, node) })
 	})
 }
 
@@ -75,7 +76,7 @@ func (p *pauseNodes) Bites(ctx context.Context, e *Env) (bool, string, error) {
 // Undo resumes the frozen nodes. It skips a node that was killed in the meantime.
 func (p *pauseNodes) Undo(ctx context.Context, e *Env) error {
 	return e.paused.change(p.nodes, -1, func(_, changed []string) error {
-		return together(changed, func(node string) error {
+		return nodeset.Each(changed, func(node string) error {
 			state, err := e.Cluster.State(ctx, node)
 			if err != nil || state != cluster.Paused {
 				return err

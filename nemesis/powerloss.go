@@ -11,6 +11,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // PowerLoss kills nodes, all at once, and removes everything from their disks that they did not
@@ -49,7 +50,7 @@ func (c *cutPower) Apply(ctx context.Context, e *Env) error {
 	}
 	// The lock keeps other faults from starting the nodes in the meantime.
 	return e.down.change(nil, 0, func(_, _ []string) error {
-		return together(c.nodes, func(node string) (err error) {
+		return nodeset.Each(c.nodes, func(node string) (err error) {
 			c.lost[slices.Index(c.nodes, node)], err = e.Cluster.ChangeDisk(ctx, node,
 				cluster.DiskChange{Do: cluster.LosePower})
 			return err

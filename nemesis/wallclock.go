@@ -11,6 +11,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/nodeset"
 )
 
 // WallClock makes the wall clocks of nodes wrong, as an operator or a faulty time server does.
@@ -111,7 +112,7 @@ func (s *shiftClocks) Undo(ctx context.Context, e *Env) error {
 }
 
 func (s *shiftClocks) set(ctx context.Context, e *Env, nodes []string, to cluster.ClockShift) error {
-	return together(nodes, func(node string) error { return e.Cluster.SetWallClock(ctx, node, to) })
+	return nodeset.Each(nodes, func(node string) error { return e.Cluster.SetWallClock(ctx, node, to) })
 }
 
 // Bites reads the clocks again if some are right: a program that has just started gets the wrong

@@ -12,6 +12,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/netagent"
+	"schism/internal/nodeset"
 )
 
 // probeRounds is how many datagrams a probe sends over each link. On a link that loses every third
@@ -32,7 +33,7 @@ func (m *Mesh) SetCuts(ctx context.Context, cut []cluster.Link) error {
 	}
 	m.cutting.Lock()
 	defer m.cutting.Unlock()
-	err := m.each(func(n *Node) error {
+	err := nodeset.Each(m.nodes, func(n *Node) error {
 		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Block, Block: blocked[n]})
 		return err
 	})
@@ -88,7 +89,7 @@ func (n *Node) around(to *Node) []netip.AddrPort {
 func (m *Mesh) Dropped(ctx context.Context) (map[cluster.Link]uint64, error) {
 	var mu sync.Mutex
 	dropped := make(map[cluster.Link]uint64)
-	err := m.each(func(to *Node) error {
+	err := nodeset.Each(m.nodes, func(to *Node) error {
 		answer, err := to.Agent.Ask(ctx, netagent.Request{Do: netagent.Count})
 		if err != nil {
 			return err
@@ -145,7 +146,7 @@ func (m *Mesh) Probe(ctx context.Context, links []cluster.Link, wait time.Durati
 	m.expect(nonce, p)
 	defer m.expect(nonce, nil)
 	// The last round is sent when a fifth of the time is left, so that it can still arrive.
-	err := m.each(func(n *Node) error {
+	err := nodeset.Each(m.nodes, func(n *Node) error {
 		if sent[n] == nil {
 			return nil
 		}

@@ -10,6 +10,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/netagent"
+	"schism/internal/nodeset"
 )
 
 // Impair implements cluster.Cluster. As with cuts, the receiving node drops the packets. Packets
@@ -31,7 +32,7 @@ func (m *Mesh) Impair(ctx context.Context, links map[cluster.Link]cluster.Impair
 	}
 	m.cutting.Lock()
 	defer m.cutting.Unlock()
-	err := m.each(func(n *Node) error {
+	err := nodeset.Each(m.nodes, func(n *Node) error {
 		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Impair, Impair: impaired[n]})
 		return err
 	})
@@ -56,7 +57,7 @@ func (m *Mesh) SendLoad(
 	}
 	nonce := rand.Text()
 	limit := time.Now().Add(load.Wait)
-	err := m.each(func(n *Node) error {
+	err := nodeset.Each(m.nodes, func(n *Node) error {
 		if len(targets[n]) == 0 {
 			return nil
 		}
@@ -92,7 +93,7 @@ func (m *Mesh) countArrived(
 ) (map[cluster.Link]cluster.Arrivals, error) {
 	var mu sync.Mutex
 	came := make(map[cluster.Link]cluster.Arrivals)
-	err := m.each(func(n *Node) error {
+	err := nodeset.Each(m.nodes, func(n *Node) error {
 		answer, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Tally, Nonce: nonce})
 		if err != nil {
 			return err

@@ -6,7 +6,6 @@ package mesh
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"schism/cluster"
 	"schism/cluster/wallclock"
 	"schism/docker/netagent"
+	"schism/internal/nodeset"
 )
 
 // Mesh is all nodes of a cluster. It implements the parts of cluster.Cluster that the agents carry
@@ -43,6 +43,9 @@ type Node struct {
 	LinkLocal []netip.Addr          // more addresses from which it can send
 }
 
+// String returns the name of the node.
+func (n *Node) String() string { return n.Name }
+
 // New returns the mesh of a cluster whose agents do not run yet.
 func New(runtime string, spec cluster.Spec) *Mesh {
 	m := &Mesh{runtime: runtime, spec: spec, probes: make(map[string]*probe)}
@@ -62,40 +65,11 @@ func (m *Mesh) errorf(format string, args ...any) error {
 	return fmt.Errorf(m.runtime+": "+format, args...)
 }
 
-func (m *Mesh) node(name string) (*Node, error) {
-	for _, n := range m.nodes {
-		if n.Name == name {
-			return n, nil
-		}
-	}
-	return nil, m.errorf("no node %q among %v", name, m.spec.Nodes)
-}
+func (m *Mesh) node(name string) (*Node, error) { return nodeset.Find(m.runtime, m.nodes, name) }
 
 // at calls do for the node of this name, and adds the name to its error.
 func (m *Mesh) at(name string, do func(*Node) error) error {
-	n, err := m.node(name)
-	if err != nil {
-		return err
-	}
-	if err := do(n); err != nil {
-		return m.errorf("%s: %w", name, err)
-	}
-	return nil
-}
-
-// each calls do for all nodes at the same time, and returns all their errors.
-func (m *Mesh) each(do func(*Node) error) error {
-	var wait sync.WaitGroup
-	errs := make([]error, len(m.nodes))
-	for i, n := range m.nodes {
-		wait.Go(func() {
-			if err := do(n); err != nil {
-				errs[i] = fmt.Errorf("%s: %w", n.Name, err)
-			}
-		})
-	}
-	wait.Wait()
-	return errors.Join(errs...)
+	return nodeset.At(m.runtime, m.nodes, name, do)
 }
 
 // PauseNode implements cluster.Cluster. It stops all processes of the node, including its children.
