@@ -184,7 +184,8 @@ case "$*" in *--selector*) printf 'db-0 db-1';; *) echo staging;; esac
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := []string{"db-0", "db-1"}; !slices.Equal(s.Nodes(), want) || !slices.Equal(s.Cluster.Kubernetes.Pods, want) {
+	want := []string{"db-0", "db-1"}
+	if !slices.Equal(s.Nodes(), want) || !slices.Equal(s.Cluster.Kubernetes.Pods, want) {
 		t.Errorf("the nodes are %v and the pods %v, want %v", s.Nodes(), s.Cluster.Kubernetes.Pods, want)
 	}
 	_, err = Parse(selected.file, []byte(strings.Replace(selected.text, "staging", "other", 1)))
