@@ -60,6 +60,10 @@ var imports = []struct {
 		"schism/history", "schism/history/importers", "schism/nemesis", "schism/workload",
 	}},
 	{"schism/run/runtest", []string{"schism/cluster/clustertest", "schism/docker", "schism/internal/testenv"}},
+	{"schism/run/internal/memory", []string{
+		"schism/clients", "schism/cluster", "schism/cluster/wallclock", "schism/configs/strictyaml", "schism/history",
+		"schism/scenario", "schism/systems", "schism/workload",
+	}},
 	{"schism/run/internal/...", []string{ // the parts of a run see no scenario
 		"schism/run/internal/...", "schism/checker/nodes", "schism/clock", "schism/cluster", "schism/history",
 		"schism/systems", "schism/workload",

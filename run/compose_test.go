@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/run/runtest"
 	"schism/scenario"
 )
@@ -22,11 +23,7 @@ func composeFolder(t *testing.T, variables string) string {
 	if err := os.CopyFS(folder, os.DirFS("testdata/compose")); err != nil {
 		t.Fatal(err)
 	}
-	binary, err := ownBinary()
-	if err != nil {
-		t.Fatal(err)
-	}
-	program, err := os.ReadFile(binary)
+	program, err := os.ReadFile(testenv.Schism(t))
 	if err != nil {
 		t.Fatal(err)
 	}

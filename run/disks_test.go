@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"schism/checker"
 	"schism/cluster/clustertest"
 	"schism/history"
 	"schism/run/runtest"
@@ -115,21 +116,26 @@ func TestNewestLog(t *testing.T) {
 }
 
 // A real node with a damaged log refuses to start, and names the file and the position. The run is
-// valid without that node. With the defect, the node starts, and writes that it had acknowledged
-// are lost.
+// valid without that node, but only if the scenario requires the refusal.
 func TestCorruptTail(t *testing.T) {
 	runtest.OnEachRuntime(t, func(t *testing.T, runtime string) {
-		t.Run("refused", func(t *testing.T) {
-			t.Parallel()
-			wantRefusal(t, asExpected(t, "../configs/zoo/corrupt-tail-keeps-voting-off.yaml", runtime))
-		})
-		t.Run("truncated", func(t *testing.T) {
-			t.Parallel()
-			if h := asExpected(t, "../configs/zoo/corrupt-tail-keeps-voting.yaml", runtime); len(h.Refusals) != 0 {
-				t.Errorf("with the defect: %+v", h.Refusals)
-			}
-		})
+		const file = "../configs/zoo/corrupt-tail-keeps-voting-off.yaml"
+		dir, h := asExpected(t, file, runtime)
+		wantRefusal(t, h)
+		wantVacuous(t, dir, loadScenario(t, file, "require.refused=[]"))
 	})
+}
+
+// With the defect, the node starts, and writes that it had acknowledged are lost. If the scenario
+// requires a refusal, and no check finds the loss, the run is vacuous.
+func TestCorruptTail_Truncated(t *testing.T) {
+	clustertest.Parallel(t)
+	const file = "../configs/zoo/corrupt-tail-keeps-voting.yaml"
+	dir, h := asExpected(t, file, "process")
+	if len(h.Refusals) != 0 {
+		t.Errorf("with the defect: %+v", h.Refusals)
+	}
+	wantVacuous(t, dir, loadScenario(t, file, "require.refused=[n2]", "checks=[final-reads]", "expect={verdict: valid}"))
 }
 
 // wantRefusal wants one log to be damaged, and its node to say where.
@@ -155,35 +161,28 @@ func wantRefusal(t *testing.T, h *history.History) {
 	}
 }
 
-func asExpected(t *testing.T, path, runtime string, set ...string) *history.History {
+func asExpected(t *testing.T, path, runtime string) (history.RunDir, *history.History) {
 	t.Helper()
-	s, err := scenario.Load(path, set...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	outcome, err := Run(t.Context(), s, options(t, runtime))
-	if err != nil {
-		t.Fatal(err)
-	}
+	outcome, h := mustRun(t.Context(), t, loadScenario(t, path), options(t, runtime))
 	if !outcome.Result.AsExpected {
 		t.Errorf("%s: not as expected: %v", path, outcome.Result.Why)
 	}
-	h, err := history.Load(outcome.Dir.History())
+	return outcome.Dir, h
+}
+
+// wantVacuous judges a run by the requirements of another scenario, which n2 must fail to meet.
+func wantVacuous(t *testing.T, dir history.RunDir, s *scenario.Scenario) {
+	t.Helper()
+	text, err := s.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return h
-}
-
-// If the scenario does not require it, a node that refuses to start makes the run vacuous. So does
-// a node that was required to refuse but started.
-func TestCorruptTail_RefusalNotRequired(t *testing.T) {
-	clustertest.Parallel(t)
-	for name, set := range map[string][]string{
-		"../configs/zoo/corrupt-tail-keeps-voting-off.yaml": {"require.refused=[]", "expect.verdict=vacuous"},
-		"../configs/zoo/corrupt-tail-keeps-voting.yaml": {"require.refused=[n2]", "checks=[final-reads]",
-			"expect={verdict: vacuous}"},
-	} {
-		asExpected(t, name, "process", set...)
+	if err := os.WriteFile(dir.Scenario(), text, 0o644); err != nil {
+		t.Fatal(err)
 	}
+	r, err := Check(t.Context(), dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantVerdict(t, r, checker.Vacuous, "n2")
 }

@@ -6,9 +6,12 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"schism/internal/testenv"
 )
 
 func TestExamine(t *testing.T) {
+	testenv.Schism(t) // the doctor examines it
 	d, err := Examine(t.Context())
 	if err != nil {
 		t.Fatal(err)

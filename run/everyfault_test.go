@@ -6,7 +6,9 @@ import (
 	"slices"
 	"testing"
 
+	"schism/cluster/disk"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/nemesis"
 	"schism/run/runtest"
 	"schism/scenario"
@@ -27,17 +29,11 @@ func TestEveryFault(t *testing.T) {
 						}
 					})
 				}
-				outcome, err := Run(t.Context(), s, options(t, runtime))
-				if err != nil {
-					t.Fatal(err)
-				}
+				outcome, h := mustRun(t.Context(), t, s, options(t, runtime))
 				if r := outcome.Result; r.AsExpected != strikes {
 					t.Errorf("%v: %v", r.Verdict, r.Why)
 				}
-				h, err := history.Load(outcome.Dir.History())
-				if err != nil {
-					t.Fatal(err)
-				}
+				again(t, outcome)
 				for _, k := range nemesis.Kinds() {
 					if k.Name == "loss" && runtime == "process" {
 						continue // it carries streams, not packets
@@ -57,16 +53,11 @@ func TestEveryFault(t *testing.T) {
 // everyFault is a scenario with each kind of fault that the runtime has.
 func everyFault(t *testing.T, runtime string) *scenario.Scenario {
 	t.Helper()
-	s, err := scenario.Load("../configs/raft/every-fault.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := loadScenario(t, "../configs/raft/every-fault.yaml")
 	program, loss := "/schism", "{loss: {of: 50%, links: n1<->n2}, for: 300ms}"
 	if runtime == "process" {
-		if program, err = ownBinary(); err != nil {
-			t.Fatal(err)
-		}
-		loss = "{wait: 1ms}"
+		testenv.Need(t, "fuse", disk.Available())
+		program, loss = testenv.Schism(t), "{wait: 1ms}"
 	}
 	more, err := scenario.Parse("more.yaml", []byte(fmt.Sprintf(`
 name: more

@@ -8,22 +8,18 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
+	"testing/synctest"
 
-	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 )
 
 // smallDisk mounts a small file system for a test.
 func smallDisk(t *testing.T, size string) string {
 	t.Helper()
-	if os.Getuid() != 0 {
-		t.Skip("mounting a small file system needs root")
-	}
+	testenv.NeedRoot(t)
 	disk := t.TempDir()
-	if err := syscall.Mount("schism-test", disk, "tmpfs", 0, "size="+size); err != nil {
-		t.Skipf("cannot mount a small file system here: %v", err)
-	}
+	testenv.Need(t, "root", syscall.Mount("schism-test", disk, "tmpfs", 0, "size="+size))
 	t.Cleanup(func() {
 		if err := syscall.Unmount(disk, 0); err != nil {
 			t.Error(err)
@@ -77,20 +73,19 @@ func TestCheck_FullDisk(t *testing.T) {
 // If the disk fills up while the history is written, the run fails: there is no verdict, and the
 // events recorded before can still be read.
 func TestRun_FullDisk(t *testing.T) {
-	clustertest.Parallel(t)
-	disk := smallDisk(t, "64k")
-	o := options(t, "process")
-	o.Out = filepath.Join(disk, "run")
-	s := short(t, "../configs/raft/stale-read-local-no-fault.yaml")
-	s.Workload.Duration = time.Minute // upper limit: the full disk ends the run
-	outcome, err := Run(t.Context(), s, o)
-	if err == nil || !strings.Contains(err.Error(), "no space left on device") {
-		t.Fatalf("got %v and %+v, want an error about the full disk", err, outcome)
-	}
-	if _, err := os.Stat(history.RunDir(o.Out).Result()); err == nil {
+	dir := history.RunDir(filepath.Join(smallDisk(t, "64k"), "run"))
+	synctest.Test(t, func(t *testing.T) {
+		o := inMemory(t)
+		o.Out = string(dir)
+		outcome, err := Run(t.Context(), cutLeader(t, "workload.duration=1m"), o) // the full disk ends it earlier
+		if err == nil || !strings.Contains(err.Error(), "no space left on device") {
+			t.Fatalf("got %v and %+v, want an error about the full disk", err, outcome)
+		}
+	})
+	if _, err := os.Stat(dir.Result()); err == nil {
 		t.Error("the failed run has a result")
 	}
-	h, err := history.Load(history.RunDir(o.Out).History())
+	h, err := history.Load(dir.History())
 	if err != nil {
 		t.Fatalf("the events recorded before the disk was full cannot be read: %v", err)
 	}

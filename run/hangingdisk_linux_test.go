@@ -19,6 +19,7 @@ import (
 
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/run/internal/observer"
 )
 
@@ -136,7 +137,7 @@ func mountHangingDisk(t *testing.T) (path string, toggle func()) {
 		}
 	})
 	if said.Scan(); said.Text() != diskMounted {
-		t.Skipf("cannot mount a disk that hangs: %s", said.Text())
+		testenv.Need(t, "fuse", fmt.Errorf("cannot mount a disk that hangs: %s", said.Text()))
 	}
 	return path, func() { fmt.Fprintln(orders) }
 }
@@ -153,7 +154,7 @@ func TestRun_DiskHangs(t *testing.T) {
 		toggle()
 		time.AfterFunc(length, toggle)
 	}}
-	s := short(t, "../configs/raft/stale-read-local.yaml")
+	s := loadScenario(t, "../configs/raft/stale-read-local.yaml", "workload.rate=100/s")
 	s.Workload.Duration, s.Nemesis[0].At, s.Nemesis[0].Steps[0].For = 3*time.Second, time.Second, time.Second
 	if _, err := Run(t.Context(), s, o); err != nil {
 		t.Fatal(err)

@@ -5,12 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
+	"testing/synctest"
 
 	"schism/checker"
-	"schism/cluster/clustertest"
-	"schism/history"
-	"schism/run/runtest"
 )
 
 // lines keeps the lines that a run prints.
@@ -31,41 +28,30 @@ func (l *lines) find(text string) int {
 // With StopOnAnomaly, a run reports an anomaly immediately and ends early, with the usual heal,
 // final reads, check and report. The final check finds the same anomaly.
 func TestRun_StopOnAnomaly(t *testing.T) {
-	clustertest.Parallel(t)
-	s := short(t, "../configs/raft/stale-read-local.yaml")
-	s.Workload.Duration = time.Minute
-	s.Nemesis[0].Steps[0].For = 50 * time.Second
-	later := s.Nemesis[0]
-	later.At = 55 * time.Second
-	later.Steps = slices.Clone(later.Steps)
-	later.Steps[0].For = time.Second
-	s.Nemesis = append(slices.Clone(s.Nemesis), later)
-	o := options(t, "process")
-	shown := &lines{Writer: runtest.Log(t)}
-	o.Progress, o.StopOnAnomaly = shown, true
-	outcome, err := Run(t.Context(), s, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	complete(t, outcome.Dir)
-	reported, stopped := shown.find("  ✗ "), shown.find("the run ends early, because of --stop-on-anomaly")
-	if reported < 0 || stopped < reported || outcome.Result.Verdict != checker.Invalid {
-		t.Fatalf("reported in line %d, stopped in line %d, then %v", reported, stopped, outcome.Result.Verdict)
-	}
-	if why := outcome.Result.Why; len(why) > 0 || shown.find("did not strike") >= 0 {
-		t.Errorf("faults that had no chance to strike are listed: %q", why)
-	}
-	h, err := history.Load(outcome.Dir.History())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if f := h.Faults[0]; f.Gone == nil || !*f.Gone {
-		t.Errorf("the partition was not healed: %+v", f)
-	}
-	same := func(a checker.Anomaly) bool { return strings.Contains(shown.text[reported], " "+a.Key+" = ") }
-	if !slices.ContainsFunc(outcome.Result.Anomalies, same) {
-		t.Errorf("the final check did not find this: %s%+v", shown.text[reported], outcome.Result.Anomalies)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s := cutLeader(t, "cluster.options.defects=[stale-reads]", "workload.duration=20s",
+			"expect={verdict: invalid, anomalies: [stale-read]}",
+			"nemesis=[{at: 1s, for: 15s, partition: [leader, rest]}, {at: 18s, for: 1s, partition: [leader, rest]}]")
+		o := inMemory(t)
+		shown := &lines{Writer: o.Progress}
+		o.Progress, o.StopOnAnomaly = shown, true
+		outcome, h := mustRun(t.Context(), t, s, o)
+		complete(t, outcome.Dir)
+		reported, stopped := shown.find("  ✗ "), shown.find("the run ends early, because of --stop-on-anomaly")
+		if reported < 0 || stopped != reported+1 || outcome.Result.Verdict != checker.Invalid {
+			t.Fatalf("reported in line %d, stopped in line %d, then %v", reported, stopped, outcome.Result.Verdict)
+		}
+		if why := outcome.Result.Why; len(why) > 0 || shown.find("did not strike") >= 0 {
+			t.Errorf("faults that had no chance to strike are listed: %q", why)
+		}
+		if f := h.Faults[0]; f.Gone == nil || !*f.Gone || f.End != h.Halted.At() {
+			t.Errorf("the partition was not healed at %v: %+v", h.Halted.At(), f)
+		}
+		same := func(a checker.Anomaly) bool { return strings.Contains(shown.text[reported], " "+a.Key+" = ") }
+		if !slices.ContainsFunc(outcome.Result.Anomalies, same) {
+			t.Errorf("the final check did not find this: %s%+v", shown.text[reported], outcome.Result.Anomalies)
+		}
+	})
 }
 
 func TestAnnouncement(t *testing.T) {

@@ -1,83 +1,49 @@
 package run
 
 import (
-	"context"
-	"errors"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"schism/checker"
-	"schism/cluster/clustertest"
-	"schism/nemesis"
-	"schism/run/internal/wait"
+	"schism/cluster"
+	"schism/run/internal/memory"
 	"schism/scenario"
-	"schism/systems/raftkv"
 )
 
 // If nodes exit by themselves and no majority can come back, the run ends early. The result begins
 // with the cause.
 func TestRun_NodesExit(t *testing.T) {
-	clustertest.Parallel(t)
-	s, err := scenario.Parse("exit.yaml", []byte(`
-name: exit
-cluster: {nodes: 3, options: {control: true}}
-workload: {name: register, clients: 3, rate: 50/s, duration: 10m}
-nemesis: [{at: 9m, for: 1s, partition: [leader, rest]}]
-`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	o := options(t, "process")
-	failed := make(chan error, 1)
-	go func() { failed <- failDisks(t.Context(), o.Out, s.Nodes()) }()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
-	defer cancel()
-	outcome, err := Run(ctx, s, o)
-	if err = errors.Join(err, <-failed); err != nil {
-		t.Fatal(err)
-	}
-	if ctx.Err() != nil {
-		t.Fatal("the run went on without a majority")
-	}
-	result := outcome.Result
-	if result.Verdict != checker.Unknown {
-		t.Errorf("the run is %v", result.Verdict)
-	}
-	if first := result.Why[0]; !strings.Contains(first, "times: n") ||
-		!strings.Contains(first, "exited unexpectedly, exit status") || !strings.Contains(first, "disk") {
-		t.Errorf("the result begins with %q", first)
-	}
-	for _, why := range result.Why {
-		if strings.Contains(why, "partition") {
-			t.Errorf("a fault that was still to come is listed: %s", why)
+	synctest.Test(t, func(t *testing.T) {
+		o := inMemory(t)
+		changeCluster(&o, func(c *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+			for i, node := range []string{"n1", "n2", "n3"} { // the third one is too many
+				time.AfterFunc(time.Duration(i+1)*time.Second, func() {
+					c.Exit(node, cluster.Exit{Status: "exit status 1", Words: "the disk failed"})
+				})
+			}
+			return c
+		})
+		outcome, h := mustRun(t.Context(), t, cutLeader(t, "workload.duration=20s", "nemesis.0.at=18s"), o)
+		const poll = 250 * time.Millisecond // so often a run counts its nodes
+		if len(h.Exits) != 3 || h.Halted == nil || h.Halted.At() != h.Exits[2].At.Truncate(poll)+poll {
+			t.Fatalf("the exits were %+v, and the run was ended by %+v", h.Exits, h.Halted)
 		}
-	}
-}
-
-// failDisks makes the next disk write of each node fail, as soon as the clients get answers.
-func failDisks(ctx context.Context, dir string, nodes []string) error {
-	for {
-		if h, err := os.ReadFile(filepath.Join(dir, "history.jsonl")); err == nil && strings.Contains(string(h), `"ok"`) {
-			break
+		result := outcome.Result
+		if result.Verdict != checker.Unknown {
+			t.Fatalf("the run is %v", result.Verdict)
 		}
-		if !wait.For(ctx, startPoll) {
-			return ctx.Err()
+		if first := result.Why[0]; !strings.Contains(first, "3 times: n") ||
+			!strings.Contains(first, "exited unexpectedly, exit status 1: the disk failed") {
+			t.Errorf("the result begins with %q", first)
 		}
-	}
-	for _, node := range nodes {
-		addr, err := controlOf(dir, node)
-		if err != nil {
-			return err
+		for _, why := range result.Why {
+			if strings.Contains(why, "partition") {
+				t.Errorf("a fault that was still to come is listed: %s", why)
+			}
 		}
-		within := raftkv.New().Within(clustertest.Server(addr).Cluster)
-		if err := within.Arm(ctx, node, nemesis.Trap{Name: "append.before-fsync", Action: nemesis.ActionError}); err != nil {
-			return err
-		}
-	}
-	return nil
+	})
 }
 
 func TestSchedule_StartsNodes(t *testing.T) {

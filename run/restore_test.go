@@ -1,7 +1,6 @@
 package run
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +18,6 @@ import (
 	"schism/history"
 	"schism/nemesis"
 	"schism/run/internal/observer"
-	"schism/run/internal/wait"
 	"schism/run/runtest"
 	"schism/scenario"
 	"schism/systems/raftkv"
@@ -138,7 +136,7 @@ func TestRestore_WithinNode(t *testing.T) {
 	s, err := scenario.Parse("left.yaml", []byte(`
 name: left
 cluster: {nodes: 3, system: raft-kv, options: {control: true}}
-workload: {name: register, clients: 3, rate: 50/s, duration: 4s}
+workload: {name: register, clients: 3, rate: 50/s, duration: 2s}
 checks: [linearizable, final-reads]
 `))
 	if err != nil {
@@ -146,12 +144,13 @@ checks: [linearizable, final-reads]
 	}
 	o := options(t, "process")
 	o.Keep = true
-	set := make(chan error, 1)
-	go func() { set <- leaveSet(t.Context(), o.Out) }()
-	outcome, err := Run(t.Context(), s, o)
-	if err = errors.Join(err, <-set); err != nil {
-		t.Fatal(err)
-	}
+	// The clients do not end before the line of their first second is printed.
+	o.Progress = when{t: t, text: " p99 ", do: sync.OnceFunc(func() {
+		if err := leaveSet(t.Context(), o.Out); err != nil {
+			t.Error(err)
+		}
+	})}
+	outcome, h := mustRun(t.Context(), t, s, o)
 	defer func() { _ = outcome.Kept.Close(context.WithoutCancel(t.Context())) }()
 	for _, what := range []string{"failpoint apply.before was", "clock still ran at rate 0.5",
 		"timer was still held"} {
@@ -175,10 +174,6 @@ checks: [linearizable, final-reads]
 	if left, err := raftkv.New().Release(t.Context(), clustertest.Server(addr)); err != nil || len(left) > 0 {
 		t.Errorf("still set: %q, %v", left, err)
 	}
-	h, err := history.Load(filepath.Join(o.Out, "history.jsonl"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, read := range h.FinalReads {
 		if read.Outcome == history.OK && read.Node == "n2" {
 			return
@@ -187,17 +182,8 @@ checks: [linearizable, final-reads]
 	t.Errorf("n2, which had been blocked from applying entries, was not read at the end: %+v", h.FinalReads)
 }
 
-// leaveSet changes all settings inside n2 as soon as the clients get answers, and does not undo
-// them.
+// leaveSet changes all settings inside n2, and does not undo them.
 func leaveSet(ctx context.Context, dir string) error {
-	for {
-		if h, err := os.ReadFile(filepath.Join(dir, "history.jsonl")); err == nil && bytes.Contains(h, []byte(`"ok"`)) {
-			break
-		}
-		if !wait.For(ctx, startPoll) {
-			return ctx.Err()
-		}
-	}
 	addr, err := controlOf(dir, "n2")
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 )
 
 // While schism is stopped, it sends nothing. The fault and the clients continue for that much
@@ -16,13 +17,9 @@ import (
 func TestRun_StoppedController(t *testing.T) {
 	clustertest.Parallel(t)
 	const stop = 2 * time.Second
-	binary, err := ownBinary()
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := history.RunDir(filepath.Join(t.TempDir(), "run"))
-	cmd := exec.CommandContext(t.Context(), binary, "run", "../configs/raft/stale-read-local.yaml",
-		"--runtime", "process", "--out", string(dir), "--set", "workload.duration=4s",
+	cmd := exec.CommandContext(t.Context(), testenv.Schism(t), "run", "../configs/raft/stale-read-local.yaml",
+		"--runtime", "process", "--out", string(dir), "--set", "workload.duration=4s", "--set", "workload.rate=100/s",
 		"--set", "nemesis=[{at: 500ms, for: 2s, partition: [leader, rest]}]")
 	cmd.Stderr = when{t: t, text: "links silent", do: func() {
 		if err := cmd.Process.Signal(syscall.SIGSTOP); err != nil {

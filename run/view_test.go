@@ -2,13 +2,16 @@ package run
 
 import (
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/run/internal/memory"
 	"schism/run/runtest"
 	"schism/scenario"
 	"schism/systems/raftkv"
@@ -37,43 +40,40 @@ func (s *screen) Show(m Moment) {
 
 // A viewer sees every phase of a run, its faults, rates and leaders. It gets no line per second.
 func TestView(t *testing.T) {
-	clustertest.Parallel(t)
-	s, err := scenario.Parse("x.yaml", []byte("name: x\ncluster: {nodes: 3}\nworkload: {duration: 3s, rate: 100/s}\n"+
-		"nemesis:\n  - {at: 1s, for: 1s, partition: [leader, rest]}\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	view := &screen{Writer: runtest.Log(t)}
-	o := options(t, "process")
-	o.Progress = view
-	if _, err := Run(t.Context(), s, o); err != nil {
-		t.Fatal(err)
-	}
-	seen := make(map[Phase]bool)
-	var fault, rates, leader bool
-	for _, m := range view.moments {
-		if m.Scenario != "x" || m.Length != 3*time.Second {
-			t.Fatalf("shown: %+v", m)
+	synctest.Test(t, func(t *testing.T) {
+		o := inMemory(t)
+		view := &screen{Writer: o.Progress}
+		o.Progress = view
+		// After the kill the run has to wait for a leader, so that its end takes time.
+		mustRun(t.Context(), t, cutLeader(t,
+			"nemesis=[{at: 1s, for: 1s, partition: [leader, rest]}, {at: 2500ms, for: 500ms, kill: all}]"), o)
+		var phases []Phase
+		var faults, leaders []string
+		rates := false
+		for _, m := range view.moments {
+			if m.Scenario != "cut-leader" || m.Length != 3*time.Second {
+				t.Fatalf("shown: %+v", m)
+			}
+			if m.Phase != Checking { // it takes no virtual time
+				phases = append(phases, m.Phase)
+			}
+			faults, leaders = append(faults, strings.Join(m.Faults, ", ")), append(leaders, m.Leaders)
+			rates = rates || m.Rates.OK > 0 && m.Rates.P50 == memory.Latency && m.Rates.P99 == memory.Latency
 		}
-		seen[m.Phase] = true
-		fault = fault || len(m.Faults) == 1 && strings.HasPrefix(m.Faults[0], "partition n")
-		rates = rates || m.Rates.OK > 0 && m.Rates.P50 > 0 && m.Rates.P99 >= m.Rates.P50
-		leader = leader || strings.HasPrefix(m.Leaders, "n")
-	}
-	for _, p := range []Phase{Starting, Running} { // the others may be too short
-		if !seen[p] {
-			t.Errorf("the phase %q was never shown", p)
+		if phases = slices.Compact(phases); !slices.Equal(phases, []Phase{Starting, Running, Reading}) {
+			t.Errorf("the phases were %q", phases)
 		}
-	}
-	if !fault || !rates || !leader {
-		t.Errorf("a fault was shown: %v, rates: %v, a leader: %v", fault, rates, leader)
-	}
-	if last := view.moments[len(view.moments)-1]; len(last.Faults) > 0 {
-		t.Errorf("at the end there is still %v", last.Faults)
-	}
-	if text := view.lines.String(); strings.Contains(text, "p99") || !strings.Contains(text, "links silent") {
-		t.Errorf("a viewer got these lines:\n%s", text)
-	}
+		want := []string{"", "partition n1 | n2 n3 n4 n5", "", "kill n1 n2 n3 n4 n5", ""}
+		if faults = slices.Compact(faults); !slices.Equal(faults, want) {
+			t.Errorf("the faults were %q, want %q", faults, want)
+		}
+		if !rates || !slices.Contains(leaders, "n1 t1") || !slices.Contains(leaders, "n1 t1, n2 t2") {
+			t.Errorf("rates were shown: %v; the leaders were %q", rates, slices.Compact(leaders))
+		}
+		if text := view.lines.String(); strings.Contains(text, "p99") || !strings.Contains(text, "links silent") {
+			t.Errorf("a viewer got these lines:\n%s", text)
+		}
+	})
 }
 
 // A fault that did not strike is never shown as active.

@@ -141,7 +141,7 @@ func (h *hunt) search(ctx context.Context) error {
 // in turn.
 func (h *hunt) runGroup(ctx context.Context) error {
 	first := h.begin()
-	on := &reuse{dir: h.path(fmt.Sprintf("cluster-%d", first))}
+	on := &reuse{dir: h.path(fmt.Sprintf("cluster-%d", first)), instead: h.o.Run.Start}
 	defer func() {
 		if err := on.end(context.WithoutCancel(ctx)); err != nil {
 			h.o.Say("! a cluster could not be removed: %v; `schism clean` tries again", err)

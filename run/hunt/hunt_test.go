@@ -9,17 +9,24 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"schism/checker"
 	"schism/cluster"
-	"schism/cluster/clustertest"
 	"schism/cluster/process"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/nemesis"
 	"schism/run"
+	"schism/run/internal/memory"
 	"schism/scenario"
 )
+
+func TestMain(m *testing.M) {
+	memory.Register()
+	m.Run()
+}
 
 // store is a scenario from which tests start. It decides the number of keys.
 const store = `
@@ -204,46 +211,53 @@ func TestHunt_NoVolume(t *testing.T) {
 	o := Options{Dir: t.TempDir(), Jobs: 1, MaxDisk: 1 << 30, Say: t.Logf}
 	h := &hunt{space: surveyed(t, store), o: o, play: play}
 	if len(h.ofDisks) == 0 {
-		t.Skip("this machine has no disks that can fail")
+		testenv.Need(t, "fuse", errors.New("this machine has no disks that can fail"))
 	}
 	if err := h.run(ctx, &State{For: time.Hour, Seed: 1}); err != nil || refused != 1 {
 		t.Errorf("%d runs were refused, want 1; error: %v", refused, err)
 	}
 }
 
-// A hunt on a real cluster ends with a scenario that `schism run` accepts and that finds the bug.
+// A hunt with whole runs ends with a scenario that `schism run` accepts and that finds the bug.
 func TestHunt_Cluster(t *testing.T) {
-	clustertest.Parallel(t)
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	state := &State{
-		File: "store.yaml", Text: store,
-		Set: []string{"cluster.options={defects: [reads-local]}", "cluster.nodes=3", // few settings are left to try
-			"workload={name: register, clients: 6, keys: 1, rate: 200/s, timeout: 1s, retry: none}"},
-		For: 10 * time.Minute, Seed: 1,
-	}
-	o := Options{Run: run.Options{Runtime: "process"}, Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30, Say: t.Logf}
-	o.Show = func(s State) {
-		if slices.ContainsFunc(s.Findings, func(f *Finding) bool { return f.Examined }) {
-			stop()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		state := &State{
+			File: "memory.yaml", Text: `
+name: memory
+cluster: {runtime: process, system: memory, nodes: 3, options: {defects: [stale-reads]}}
+workload: {name: register, clients: 3, keys: 1, rate: 20/s, watchers: false, mix: {read: 1, write: 1}}
+`,
+			Without: slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
+				return slices.Contains([]string{"kill", "partition", "pause"}, kind)
+			}),
+			For: 30 * time.Minute, Seed: 1,
 		}
-	}
-	if err := Run(ctx, state, process.Runtime{}, o); err != nil {
-		t.Fatal(err)
-	}
-	if ctx.Err() == nil {
-		t.Fatalf("no finding was examined in %v, after %s", state.Spent, state.Counts())
-	}
-	f := state.Findings[0]
-	if f.Failed == 0 || !slices.Contains(f.Anomalies, "stale-read") {
-		t.Errorf("the finding is %+v", f)
-	}
-	if _, err := scenario.Load(filepath.Join(o.Dir, f.Name+".yaml")); err != nil {
-		t.Error(err)
-	}
-	if !exists(history.RunDir(filepath.Join(o.Dir, f.Name)).Report()) {
-		t.Errorf("%s has no report", f.Name)
-	}
+		o := Options{Run: run.Options{Start: memory.Start, Binary: "unused"}, Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30,
+			Say: t.Logf}
+		o.Show = func(s State) {
+			if slices.ContainsFunc(s.Findings, func(f *Finding) bool { return f.Examined }) {
+				stop()
+			}
+		}
+		if err := Run(ctx, state, process.Runtime{}, o); err != nil {
+			t.Fatal(err)
+		}
+		if ctx.Err() == nil {
+			t.Fatalf("no finding was examined in %v, after %s", state.Spent, state.Counts())
+		}
+		f := state.Findings[0]
+		if f.Failed == 0 || !slices.Contains(f.Anomalies, "stale-read") || f.Control == "" {
+			t.Errorf("the finding is %+v", f)
+		}
+		if small, err := scenario.Load(filepath.Join(o.Dir, f.Name+".yaml")); err != nil || len(faults(small)) != 1 {
+			t.Errorf("the smallest scenario must have one fault: %+v, %v", small, err)
+		}
+		if !exists(history.RunDir(filepath.Join(o.Dir, f.Name)).Report()) {
+			t.Errorf("%s has no report", f.Name)
+		}
+	})
 }
 
 // The values that the scenario has stay, and the settings below vary do vary.

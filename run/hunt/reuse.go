@@ -15,6 +15,9 @@ import (
 // reuse keeps a cluster for several runs in turn of the same program. To start five containers and
 // to remove them takes longer than many a run.
 type reuse struct {
+	// instead takes the place of the runtime's own Start, unless it is nil: see run.Options.Start.
+	instead func(context.Context, cluster.Runtime, cluster.Spec) (cluster.Cluster, error)
+
 	dir     string          // for what the cluster writes; each run gets its part of that
 	cluster cluster.Cluster // nil before the first run
 	disks   bool            // its disks can fail
@@ -49,7 +52,13 @@ func (r *reuse) start(ctx context.Context, on cluster.Runtime, spec cluster.Spec
 		}
 		own.Report = func(i cluster.Incident) { r.current().Report(i) }
 		own.Log = func(format string, args ...any) { r.current().Log(format, args...) }
-		started, err := on.Start(ctx, own)
+		start := r.instead
+		if start == nil {
+			start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+				return on.Start(ctx, spec)
+			}
+		}
+		started, err := start(ctx, on, own)
 		if err != nil {
 			return nil, errors.Join(err, r.copyLogs())
 		}

@@ -12,6 +12,8 @@ import (
 	"schism/checker"
 	"schism/cluster"
 	"schism/cluster/clustertest"
+	"schism/cluster/disk"
+	"schism/internal/testenv"
 	"schism/run"
 	"schism/scenario"
 )
@@ -34,6 +36,7 @@ func TestReuse_Directory(t *testing.T) {
 // fail gets a new cluster if the old one has none.
 func TestReuse(t *testing.T) {
 	clustertest.Parallel(t)
+	testenv.Need(t, "fuse", disk.Available())
 	const text = `
 name: in-turn
 cluster: {runtime: process, nodes: 3}
@@ -55,7 +58,7 @@ nemesis: [{at: 100ms, for: 100ms, %s: n1}]
 			t.Fatal(err)
 		}
 		outcome, err := run.Run(t.Context(), s, run.Options{Out: filepath.Join(t.TempDir(), "run"), Start: on.start,
-			Round: round})
+			Round: round, Binary: testenv.Schism(t)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,13 +3,12 @@ package runtest
 
 import (
 	"io"
-	"os"
-	"slices"
 	"strings"
 	"testing"
 
 	"schism/cluster/clustertest"
 	"schism/docker"
+	"schism/internal/testenv"
 )
 
 // Log returns a writer for the lines of a run. They appear in the log of the test.
@@ -26,6 +25,7 @@ func (l log) Write(b []byte) (int, error) {
 // does.
 func OnEachRuntime(t *testing.T, test func(t *testing.T, runtime string)) {
 	clustertest.Parallel(t)
+	testenv.Schism(t) // it runs the nodes
 	for _, name := range []string{"process", "docker"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -45,7 +45,7 @@ func NeedDocker(t *testing.T) {
 	if err == nil {
 		_, err = r.Available(t.Context())
 	}
-	needed(t, err)
+	testenv.Need(t, "docker", err)
 }
 
 // NeedCompose is NeedDocker for a test that also runs `docker compose`.
@@ -53,18 +53,7 @@ func NeedCompose(t *testing.T) {
 	t.Helper()
 	NeedDocker(t)
 	_, err := docker.ComposeVersion(t.Context())
-	needed(t, err)
-}
-
-func needed(t *testing.T, err error) {
-	t.Helper()
-	if err == nil {
-		return
-	}
-	if slices.Contains(strings.Split(os.Getenv("SCHISM_REQUIRE"), ","), "docker") {
-		t.Fatal(err)
-	}
-	t.Skip(err)
+	testenv.Need(t, "docker", err)
 }
 
 // Quick is a valid scenario that runs for a second. Its election timeout is long, so that a loaded

@@ -6,13 +6,11 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"schism/checker"
-	"schism/cluster/clustertest"
 	"schism/run"
-	"schism/run/runtest"
-	"schism/scenario"
 )
 
 func TestSeries(t *testing.T) {
@@ -51,29 +49,27 @@ func TestSeries(t *testing.T) {
 // Each run of a series has its own directory. The series ends with the verdict that Until names. A
 // run without a verdict does not end it.
 func TestRunSeries(t *testing.T) {
-	clustertest.Parallel(t)
-	s, err := scenario.Parse("quick.yaml", []byte(runtest.Quick))
-	if err != nil {
-		t.Fatal(err)
-	}
-	o := options(t)
-	if err := os.MkdirAll(filepath.Join(o.Out, "1", "occupied"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	until := checker.Valid
-	var verdicts []string
-	series := RunSeries(t.Context(), s, o, Repeat{Times: 5, Until: &until}, func(int, *run.Options) {},
-		func(n int, run *run.Outcome, err error, took time.Duration) {
-			if err != nil {
-				verdicts = append(verdicts, "none")
-				return
-			}
-			verdicts = append(verdicts, run.Result.Verdict.String())
-			if want := filepath.Join(o.Out, "2"); n != 2 || string(run.Dir) != want || took <= 0 {
-				t.Errorf("run %d in %s after %v, want %s", n, run.Dir, took, want)
-			}
-		})
-	if !slices.Equal(verdicts, []string{"none", "valid"}) || series.String() != "1 of 2 valid, 1 without a verdict" {
-		t.Errorf("%v: %s", verdicts, series)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s, o := quick(t), options(t)
+		o.Out = t.TempDir()
+		if err := os.MkdirAll(filepath.Join(o.Out, "1", "occupied"), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		until := checker.Valid
+		var verdicts []string
+		series := RunSeries(t.Context(), s, o, Repeat{Times: 5, Until: &until}, func(int, *run.Options) {},
+			func(n int, run *run.Outcome, err error, took time.Duration) {
+				if err != nil {
+					verdicts = append(verdicts, "none")
+					return
+				}
+				verdicts = append(verdicts, run.Result.Verdict.String())
+				if want := filepath.Join(o.Out, "2"); n != 2 || string(run.Dir) != want || took.Truncate(time.Second) != time.Second {
+					t.Errorf("run %d in %s after %v, want %s", n, run.Dir, took, want)
+				}
+			})
+		if !slices.Equal(verdicts, []string{"none", "valid"}) || series.String() != "1 of 2 valid, 1 without a verdict" {
+			t.Errorf("%v: %s", verdicts, series)
+		}
+	})
 }

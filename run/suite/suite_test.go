@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"schism/checker"
-	"schism/cluster/clustertest"
 	"schism/history"
 	"schism/nemesis"
 	"schism/run"
@@ -19,8 +19,7 @@ import (
 	"schism/scenario"
 )
 
-func TestSuite(t *testing.T) {
-	clustertest.Parallel(t)
+func TestLoad(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) {
 		t.Helper()
@@ -42,27 +41,6 @@ func TestSuite(t *testing.T) {
 	if len(suite) != 2 || suite[0].Scenario.Name != "other" || suite[1].Scenario.Name != "quick" ||
 		suite[1].Scenario.Workload.Keys != 7 {
 		t.Fatalf("loaded: %+v", suite)
-	}
-	o := options(t)
-	o.Out, o.Store = "", t.TempDir()
-	suite[0].Scenario.Alone = true
-	var begun, ended []string
-	running := 0
-	series := Run(t.Context(), suite, o, 2,
-		func(r *Entry, _ *run.Options) {
-			if begun = append(begun, r.Scenario.Name); r.Scenario.Alone && running > 0 {
-				t.Errorf("%s runs beside another one", r.Scenario.Name)
-			}
-			running++
-		},
-		func(r *Entry) { ended, running = append(ended, r.Scenario.Name), running-1 })
-	if series.String() != "2 of 2 valid" || len(begun) != 2 || len(ended) != 2 {
-		t.Errorf("%s; begun %v, ended %v", series, begun, ended)
-	}
-	for _, r := range suite {
-		if r.Err != nil || r.Outcome == nil || r.Took <= 0 {
-			t.Errorf("%s: %+v", r.Path, r)
-		}
 	}
 
 	// A run directory has a scenario too. It counts only if that is all there is.
@@ -87,6 +65,31 @@ func TestSuite(t *testing.T) {
 	if _, err := Load([]string{filepath.Join(dir, "none")}); err == nil {
 		t.Error("a folder that does not exist was loaded")
 	}
+}
+
+// Two scenarios run side by side, and then the one that must run alone.
+func TestSuite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		suite := []*Entry{
+			{Scenario: quick(t, "name=alone", "alone=true")},
+			{Scenario: quick(t, "name=short")},
+			{Scenario: quick(t, "name=long", "workload.duration=2s")},
+		}
+		var calls []string
+		series := Run(t.Context(), suite, options(t), 2,
+			func(r *Entry, _ *run.Options) { calls = append(calls, "begin "+r.Scenario.Name) },
+			func(r *Entry) { calls = append(calls, "end "+r.Scenario.Name) })
+		slices.Sort(calls[:2]) // they begin at the same moment
+		want := []string{"begin long", "begin short", "end short", "end long", "begin alone", "end alone"}
+		if series.String() != "3 of 3 valid" || !slices.Equal(calls, want) {
+			t.Errorf("%s after %q, want %q", series, calls, want)
+		}
+		for _, r := range suite {
+			if r.Err != nil || r.Outcome == nil || r.Took.Truncate(time.Second) != r.Scenario.Workload.Duration {
+				t.Errorf("%s: %+v", r.Name(), r)
+			}
+		}
+	})
 }
 
 // sums returns the results of a suite, one run for each way to end.

@@ -1,0 +1,138 @@
+package memory
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"schism/cluster"
+	"schism/history"
+)
+
+// The defects that a scenario can name in cluster.options.defects.
+const (
+	staleReads   = "stale-reads"   // a node without a leader answers reads from its own state
+	lostWrites   = "lost-writes"   // all data is gone when all nodes are down
+	deposedStuck = "deposed-stuck" // a leader that is deposed applies nothing more
+	deposedSlow  = "deposed-slow"  // it applies one entry in each slowApply
+)
+
+const (
+	// Latency is how long a node takes to answer.
+	Latency = time.Millisecond
+	// election is how long a majority needs to elect a leader.
+	election  = 300 * time.Millisecond
+	slowApply = 7 * time.Second
+)
+
+// entry is a committed write.
+type entry struct {
+	key   string
+	value history.Value
+}
+
+// node has what one node knows. It learns nothing while it does not reach the leader.
+type node struct {
+	state   cluster.State
+	hangs   bool
+	term    uint64
+	leader  string
+	deposed bool
+	applied int       // entries of the log
+	last    time.Time // when it applied the last of them
+	data    map[string]history.Value
+}
+
+func (n *node) works() bool { return n.state == cluster.Running && !n.hangs }
+
+func (c *Cluster) has(defect string) bool { return slices.Contains(c.defects, defect) }
+
+// talk reports whether two nodes work and hear each other.
+func (c *Cluster) talk(a, b string) bool {
+	return c.nodes[a].works() && c.nodes[b].works() &&
+		!slices.Contains(c.cut, cluster.Link{From: a, To: b}) && !slices.Contains(c.cut, cluster.Link{From: b, To: a})
+}
+
+// count returns for how many nodes cond holds.
+func (c *Cluster) count(cond func(name string) bool) (n int) {
+	for name := range c.nodes {
+		if cond(name) {
+			n++
+		}
+	}
+	return n
+}
+
+func (c *Cluster) hasMajority(name string) bool {
+	return 2*c.count(func(other string) bool { return c.talk(name, other) }) > len(c.nodes)
+}
+
+// served reports whether a node talks with a leader that has a majority.
+func (c *Cluster) served(name string) bool { return c.leader != "" && c.talk(c.leader, name) }
+
+// step elects a leader if that is due: the first node with a majority. Then the nodes follow it.
+func (c *Cluster) step() {
+	if c.leader != "" && !c.hasMajority(c.leader) {
+		c.leader, c.vacant = "", time.Now()
+	}
+	switch i := slices.IndexFunc(c.spec.Nodes, c.hasMajority); {
+	case i < 0:
+		c.vacant = time.Now()
+	case c.leader == "" && time.Since(c.vacant) >= election:
+		c.leader = c.spec.Nodes[i]
+		c.term++
+	}
+	if c.has(lostWrites) && c.count(func(name string) bool { return c.nodes[name].state != cluster.Stopped }) == 0 {
+		c.log = nil
+		for _, n := range c.nodes {
+			n.applied = 0
+			clear(n.data)
+		}
+	}
+	for name, n := range c.nodes {
+		if c.served(name) {
+			n.deposed = n.deposed || n.leader == name && c.leader != name
+			n.term, n.leader = c.term, c.leader
+			c.apply(n)
+		}
+	}
+}
+
+func (c *Cluster) apply(n *node) {
+	for _, e := range c.log[n.applied:] {
+		if n.deposed && (c.has(deposedStuck) || c.has(deposedSlow) && time.Since(n.last) < slowApply) {
+			return
+		}
+		n.data[e.key], n.last = e.value, time.Now()
+		n.applied++
+	}
+}
+
+var errRefused = errors.New("connection refused")
+
+// ask calls answer when a request has reached a node. A node that is paused or hangs lets it wait.
+func ask(ctx context.Context, to cluster.Node, answer func(*Cluster, *node)) (err error) {
+	found, ok := clusters.Load(to.Address(cluster.ClientPort))
+	if !ok {
+		return errRefused
+	}
+	c := found.(*Cluster)
+	for waits, wait := true, Latency; waits; wait = 20 * Latency {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(wait):
+		}
+		c.with(func() {
+			switch n := c.nodes[to.Name]; {
+			case n.state == cluster.Stopped:
+				waits, err = false, errRefused
+			case n.works():
+				waits = false
+				answer(c, n)
+			}
+		})
+	}
+	return err
+}
