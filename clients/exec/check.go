@@ -25,6 +25,13 @@ type Checkup struct {
 	Out      io.Writer     // takes what is sent and what comes back, and what is wrong about it
 	Stderr   io.Writer     // takes what the program writes to its own
 
+	// Command and Address stand for Driver and Node if Driver is nil.
+	//
+	// Deprecated: Use Driver.
+	Command Command
+	// Deprecated: Use Node.
+	Address string
+
 	program *program
 	id      int64
 	wrong   int
@@ -37,6 +44,9 @@ func (c *Checkup) Served() bool { return c.served }
 // Run sends each kind of operation that the workload has, and returns how many answers were not as
 // those of a correct client and a correct system must be.
 func (c *Checkup) Run(ctx context.Context) (wrong int, err error) {
+	if c.Driver == nil {
+		c.Driver, c.Node = &Driver{Exec: c.Command}, At(c.Address)
+	}
 	if err := c.Driver.find(); err != nil {
 		return 0, err
 	}
