@@ -3,8 +3,12 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
+	"html"
+	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -25,6 +29,7 @@ import (
 //	list.txt      the groups and names that schism list prints
 //	commands.txt  every command in schism --help, with all its flags
 //	program       a program that uses the Go package schism
+//	hunt          a hunt with a finding: hunt.json with a relative "file", the scenarios, and some runs
 //
 // If a release gave a wrong verdict, correct its result.json, and say why in the commit.
 
@@ -79,6 +84,95 @@ func TestReleased_Runs(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A hunt of a release goes on with its counts and findings, and its page shows all of them.
+func TestReleased_Hunts(t *testing.T) {
+	for _, stored := range released(t, "hunt") {
+		t.Run(filepath.ToSlash(stored), func(t *testing.T) {
+			dir := t.TempDir()
+			if err := os.CopyFS(dir, os.DirFS(stored)); err != nil {
+				t.Fatal(err)
+			}
+			var want []string // on the page
+			err := fs.WalkDir(os.DirFS(stored), ".", func(name string, _ fs.DirEntry, err error) error {
+				var use []string
+				switch {
+				case path.Base(name) == "result.json": // the reports are too large to be stored
+					use = []string{"report", filepath.Join(dir, path.Dir(name))}
+					want = append(want, path.Dir(name)+"/report.html")
+				case path.Dir(name) == "." && path.Ext(name) == ".yaml": // a smallest scenario, or its control
+					use = []string{"plan", filepath.Join(dir, name)}
+					want = append(want, lines(t, filepath.Join(dir, name))[0])
+				default:
+					return err
+				}
+				if _, stderr, status := command(t, use...); status != 0 {
+					t.Errorf("schism %s: exit status %d: %s", use, status, stderr)
+				}
+				return nil
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			// The time is up before the first run.
+			if _, stderr, status := command(t, "hunt", "--resume", dir, "--for", "1ns"); status != 1 {
+				t.Fatalf("exit status %d, want 1 for the findings: %s", status, stderr)
+			}
+			before, after := huntState(t, stored), huntState(t, dir)
+			if after["spent"].(float64) <= before["spent"].(float64) {
+				t.Errorf("the hunt had taken %v ns, and now %v ns", before["spent"], after["spent"])
+			}
+			before["for"], before["spent"] = after["for"], after["spent"]
+			if !includes(after, before) {
+				t.Errorf("got  %v\nwant %v", after, before)
+			}
+			for _, finding := range before["findings"].([]any) {
+				want = append(want, finding.(map[string]any)["message"].(string))
+			}
+			for verdict, n := range before["verdicts"].(map[string]any) {
+				want = append(want, fmt.Sprint(n, " ", verdict))
+			}
+			page := html.UnescapeString(strings.Join(lines(t, filepath.Join(dir, "index.html")), "\n"))
+			for _, text := range want {
+				if !strings.Contains(page, text) {
+					t.Errorf("the page lacks %q", text)
+				}
+			}
+		})
+	}
+}
+
+// huntState reads hunt.json without today's types, which could have lost a field.
+func huntState(t *testing.T, dir string) (state map[string]any) {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join(dir, "hunt.json"))
+	if err == nil {
+		err = json.Unmarshal(data, &state)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return state
+}
+
+// includes reports whether two JSON values are equal, except that the objects of now may have more
+// fields.
+func includes(now, old any) bool {
+	switch old := old.(type) {
+	case map[string]any:
+		fields, _ := now.(map[string]any)
+		for name, value := range old {
+			if !includes(fields[name], value) {
+				return false
+			}
+		}
+		return true
+	case []any:
+		elements, _ := now.([]any)
+		return slices.EqualFunc(elements, old, includes)
+	}
+	return now == old
 }
 
 // Every scenario loads, in all its variants.
@@ -153,11 +247,11 @@ func lines(t *testing.T, path string) []string {
 	return strings.Split(strings.TrimSpace(string(text)), "\n")
 }
 
-// Programs of another module compile, and run a cluster. They need the modules of schism and no
-// others, so that nothing is downloaded.
+// Programs of another module compile and work. They need the modules of schism and no others,
+// so that nothing is downloaded.
 func TestReleased_Programs(t *testing.T) {
 	if testing.Short() {
-		t.Skip("each program runs a cluster")
+		t.Skip("most programs run a cluster")
 	}
 	root, err := filepath.Abs("../..")
 	if err != nil {
