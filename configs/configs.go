@@ -12,7 +12,7 @@ import (
 //go:embed clients etcd findings mariadb nats own postgres raft redis zoo
 var files embed.FS
 
-// Read gives a file by its path in the repository: "configs/raft/lost-write.yaml".
+// Read returns a file by its path in the repository: "configs/raft/lost-write.yaml".
 func Read(path string) ([]byte, error) { return files.ReadFile(strings.TrimPrefix(path, root)) }
 
 const root = "configs/"
@@ -27,7 +27,7 @@ func Findings() []string {
 	return names
 }
 
-// Scenario is one that comes with schism.
+// Scenario is a bundled scenario.
 type Scenario struct {
 	Name string // "lost-write"; with its folder if there are several: "raft/list-append"
 	Path string // in the repository: "configs/raft/lost-write.yaml"
@@ -51,7 +51,7 @@ func Scenarios() []Scenario {
 	return all
 }
 
-// long is the name of a scenario with its folder. A finding is called like its folder.
+// long is the name of a scenario with its folder. A finding has the name of its folder.
 func long(file string) string {
 	return strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(path.Clean(file), root), ".yaml"), "/scenario")
 }

@@ -95,6 +95,9 @@ func builtin(name string) (configs.Scenario, error) {
 	for i, s := range found {
 		names[i] = s.Name
 	}
+	if len(names) > 5 { // a folder
+		names = append(names[:3], "... (`schism list scenarios` shows them all)")
+	}
 	return configs.Scenario{}, fmt.Errorf("%s means %d scenarios: choose one of %s", name, len(found),
 		strings.Join(names, ", "))
 }

@@ -1,4 +1,4 @@
-// Command schism tests whether a replicated system keeps its promises while faults strike.
+// Command schism tests whether a replicated system keeps its promises under faults.
 //
 // It is a thin layer over the packages run, scenario and checker. Each subcommand has a file of its
 // own.
@@ -119,15 +119,15 @@ func promptly(ctx context.Context, do func() error) error {
 func rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "schism",
-		Short: "Test whether a replicated system keeps its promises while faults strike",
+		Short: "Test whether a replicated system keeps its promises under faults",
 		Long: `schism tests whether a replicated system keeps its promises. It starts a cluster, runs
-clients against it and injects faults. Every operation and every fault goes into one
-history. From that history alone it proves whether a promise was broken.
+clients against it and injects faults. It records every operation and every fault in a
+history, and then checks that history for anomalies.
 
 Exit status of run, suite and check:
   0  as expected
   1  not as expected: unexpected anomalies, or an expected anomaly was not found
-  2  undecided (unknown), or the run did not really test anything (vacuous)
+  2  undecided (unknown), or the run tested too little to count (vacuous)
   3  schism itself failed, for example on bad input, so there is no verdict`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
