@@ -122,7 +122,7 @@ func compareRegisters(t *testing.T) string {
 		{crashing{1_000, 5, 0.01, 5, 0}, false}, {crashing{1_000, 20, 0.05, 5, 0}, false},
 		{crashing{5_000, 20, 0, 5, 0}, false}, {crashing{5_000, 20, 0.01, 5, 0}, false},
 		{crashing{20_000, 5, 0.05, 5, 0}, false}, {crashing{20_000, 60, 0.05, 5, 0}, false},
-		{crashing{100_000, 20, 0.05, 5, 0}, false}, {crashing{100_000, 20, 0.05, 0, 0}, false},
+		{crashing{100_000, 20, 0.05, 5, 0}, false}, {crashing{1_000_000, 20, 0.05, 0, 0}, false},
 
 		{crashing{5_000, 20, 0, 5, 9}, false}, {crashing{200, 5, 0.05, 5, 99}, false},
 		{crashing{1_000, 5, 0.01, 5, 99}, false}, {crashing{1_000, 20, 0.05, 5, 99}, false},
@@ -143,8 +143,7 @@ func compareRegisters(t *testing.T) string {
 		if err := os.WriteFile(path, []byte(edn), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		operations := strings.TrimLeft(fmt.Sprintf("%d,%03d", c.operations/1000, c.operations%1000), "0,")
-		cells := []string{operations, fmt.Sprint(c.clients), fmt.Sprint(100*c.timeouts, "%"), values, wrong,
+		cells := []string{withCommas(c.operations), fmt.Sprint(c.clients), fmt.Sprint(100*c.timeouts, "%"), values, wrong,
 			compareFiles(t, history.ModelCASRegister, path)}
 		if command := os.Getenv("KNOSSOS"); command != "" {
 			cells = append(cells, knossos(t, command, path))
@@ -152,6 +151,13 @@ func compareRegisters(t *testing.T) string {
 		rows += row(cells...)
 	}
 	return rows
+}
+
+func withCommas(n int) string {
+	if n < 1000 {
+		return fmt.Sprint(n)
+	}
+	return fmt.Sprintf("%s,%03d", withCommas(n/1000), n%1000)
 }
 
 // withWrongRead makes a read after a tenth of the history return nil, as if the register was lost.
