@@ -12,7 +12,6 @@ import (
 	"schism/history"
 	"schism/internal/testenv"
 	"schism/run/runtest"
-	"schism/scenario"
 )
 
 // composeFolder is a copy of testdata/compose with the bundled store, which reads as the variables
@@ -40,27 +39,23 @@ func composeFolder(t *testing.T, variables string) string {
 func TestRun_ComposeFile(t *testing.T) {
 	clustertest.Parallel(t)
 	runtest.NeedCompose(t)
+	const sound = "READS=read-index\nCHECK_QUORUM=true\n"
 	for _, c := range []struct {
 		name, scenario, variables string
 		want                      checker.Verdict
 		anomalies                 []string
 	}{
-		{"valid", "scenario.yaml", "READS=read-index\nCHECK_QUORUM=true\n", checker.Valid, nil},
+		{"valid", "scenario.yaml", sound, checker.Valid, nil},
 		{"stale reads", "scenario.yaml", "READS=local\nCHECK_QUORUM=false\n", checker.Invalid, []string{checker.StaleRead}},
-		{"disks", "disks.yaml", "READS=read-index\nCHECK_QUORUM=true\n", checker.Valid, nil},
-		{"disks without fsync", "disks.yaml", "READS=read-index\nCHECK_QUORUM=true\nDEFECTS=never-fsyncs\n",
+		{"disks without fsync", "disks.yaml", sound + "DEFECTS=never-fsyncs\n",
 			checker.Invalid, []string{checker.LostWrite}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
 			folder := composeFolder(t, c.variables)
-			s, err := scenario.Load(filepath.Join(folder, c.scenario))
-			if err != nil {
-				t.Fatal(err)
-			}
-			outcome, err := Run(t.Context(), s, options(t, ""))
-			if err != nil {
-				t.Fatal(err)
-			}
+			o := options(t, "")
+			o.StopOnAnomaly = c.name == "stale reads" // the other faults add nothing to it
+			outcome, h := mustRun(t.Context(), t, loadScenario(t, filepath.Join(folder, c.scenario)), o)
 			if r := outcome.Result; r.Verdict != c.want {
 				t.Errorf("%v: %v", r.Verdict, r.Why)
 			}
@@ -76,18 +71,14 @@ func TestRun_ComposeFile(t *testing.T) {
 				t.Fatal(err)
 			}
 			again(t, outcome) // without the compose file
-			wantServices(t, outcome.Dir)
+			wantServices(t, outcome.Dir, h)
 		})
 	}
 }
 
 // wantServices wants the names of the services in the history, and the logs of all services.
-func wantServices(t *testing.T, dir history.RunDir) {
+func wantServices(t *testing.T, dir history.RunDir, h *history.History) {
 	t.Helper()
-	h, err := history.Load(dir.History())
-	if err != nil {
-		t.Fatal(err)
-	}
 	if want := []string{"db1", "db2", "db3"}; !slices.Equal(h.Header.Nodes, want) {
 		t.Errorf("the nodes are %v, want %v", h.Header.Nodes, want)
 	}

@@ -66,7 +66,8 @@ nemesis:
   - at: 0s
     sequence:
       - {run: %s version, at: n1, within: 10s}
-      - {transfer: n2} # the scenario has one to n1, which may lead already
+      - {transfer: n3} # two in a row, because one of the nodes may lead already
+      - {transfer: n2}
       - %s
 `, program, loss)))
 	if err != nil {

@@ -36,7 +36,8 @@ func TestRun_NodeNeverBack(t *testing.T) {
 		why       string
 		end       time.Duration
 	}{
-		"it exits": {exit, "no such line", checker.Invalid, "n3: it has exited, and nothing starts it again", 6 * time.Second},
+		"it exits": {exit, "no such line", checker.Invalid,
+			"n3: it has exited, and nothing starts it again", 6 * time.Second},
 		"it hangs": {func(*memory.Cluster, string) {}, "waiting until all nodes have recovered", checker.Vacuous,
 			"during the last reads", 9 * time.Second},
 	} {

@@ -21,8 +21,8 @@ import (
 	"schism/systems/raftkv"
 )
 
-// The main purpose of schism, on real nodes: the defect is found and named, and the same run without
-// the defect is valid. CI runs all scenarios as a suite.
+// The main purpose of schism, on real nodes: the defect is found and named, and the same run
+// without the defect is valid. CI runs all scenarios as a suite.
 func TestScenarios(t *testing.T) {
 	runtest.OnEachRuntime(t, func(t *testing.T, runtime string) {
 		for _, name := range []string{"stale-read-local", "stale-read-read-index"} {

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -95,7 +96,9 @@ func TestView_FaultWithoutEffect(t *testing.T) {
 // A kept cluster continues to serve after its run, without a fault. It is gone once it is closed.
 func TestKeep(t *testing.T) {
 	runtest.OnEachRuntime(t, func(t *testing.T, runtime string) {
-		s, err := scenario.Parse("x.yaml", []byte("name: x\ncluster: {nodes: 3}\nworkload: {duration: 1s, rate: 50/s}\n"))
+		nodes := map[string]int{"process": 3, "docker": 1}[runtime] // each container takes seconds
+		s, err := scenario.Parse("x.yaml", []byte("name: x\nworkload: {duration: 1s, rate: 50/s}\n"),
+			fmt.Sprint("cluster.nodes=", nodes))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -106,7 +109,8 @@ func TestKeep(t *testing.T) {
 			t.Fatal(err)
 		}
 		k := outcome.Kept
-		if k == nil || len(k.Nodes) != 3 || k.Run == "" || k.Alone != (runtime == "docker") || k.Nodes[0].Hint == "" {
+		if k == nil || len(k.Nodes) != nodes || k.Run == "" ||
+			k.Alone != (runtime == "docker") || k.Nodes[0].Hint == "" {
 			t.Fatalf("kept: %+v", k)
 		}
 		target := raftkv.New()

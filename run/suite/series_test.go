@@ -64,7 +64,8 @@ func TestRunSeries(t *testing.T) {
 					return
 				}
 				verdicts = append(verdicts, run.Result.Verdict.String())
-				if want := filepath.Join(o.Out, "2"); n != 2 || string(run.Dir) != want || took.Truncate(time.Second) != time.Second {
+				if want := filepath.Join(o.Out, "2"); n != 2 || string(run.Dir) != want ||
+					took.Truncate(time.Second) != time.Second {
 					t.Errorf("run %d in %s after %v, want %s", n, run.Dir, took, want)
 				}
 			})

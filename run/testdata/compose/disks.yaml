@@ -2,7 +2,7 @@
 name: compose-disks
 cluster: {compose: docker-compose.yml, nodes: [db1, db2, db3]}
 client: {driver: raft-kv}
-workload: {name: append, clients: 6, rate: 200/s, duration: 2m, timeout: 1s, stop: after-faults}
+workload: {name: append, clients: 6, rate: 100/s, duration: 2m, timeout: 1s, stop: after-faults}
 nemesis:
   - at: 1s
     sequence:

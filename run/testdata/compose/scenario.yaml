@@ -1,5 +1,5 @@
 # Every fault of the schedule strikes services of a compose file. With reads that ask no majority,
-# the partitions show stale reads.
+# the partition shows stale reads.
 name: compose
 cluster:
   compose: docker-compose.yml
@@ -12,12 +12,21 @@ cluster:
       printf 'GET /status HTTP/1.0\r\n\r\n' >&3
       sed -n 's/.*"leader":"\([^"]*\)".*/\1/p' <&3
 client: {driver: raft-kv}
-workload: {name: register, clients: 6, rate: 200/s, duration: 1m, timeout: 300ms, stop: after-faults}
+workload: {name: append, clients: 6, rate: 100/s, duration: 5m, timeout: 500ms, stop: after-faults}
 nemesis:
   - at: 1s
     sequence:
-      - {partition: [db1, rest], for: 2s}
-      - {partition: [db2, rest], for: 2s}
-      - {partition: [db3, rest], for: 2s}
-      - {kill: leader, for: 500ms}
-      - {pause: db3, for: 1s}
+      - partition: [leader, rest]
+        meanwhile: [{until: leader changed, within: 1m}, {wait: 1s}]
+      - {until: leader, within: 1m}
+      - {kill: leader, for: 300ms}
+      - {pause: db3, for: 300ms}
+      - {full-disk: db1, for: 300ms}
+      - {until: leader, within: 1m}
+      - {power-loss: all, for: 300ms}
+      - {until: leader, within: 1m}
+      - {wait: 1s}
+      - kill: db3
+        meanwhile:
+          - {damage-files: {at: db3, files: "*.wal", how: flip-bit}}
+require: {refused: [db3]}
