@@ -5,7 +5,7 @@ import (
 	"net"
 	"strings"
 	"testing"
-	"time"
+	"testing/synctest"
 
 	"schism/cluster"
 	"schism/history"
@@ -42,8 +42,7 @@ func unready(t *testing.T) *run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &run{s: s, bounds: bounds{ready: 50 * time.Millisecond},
-		dir: history.RunDir(t.TempDir())}
+	r := &run{s: s, bounds: usualBounds(), dir: history.RunDir(t.TempDir())}
 	if r.log, err = openLog(r.dir.Log(), nil); err != nil {
 		t.Fatal(err)
 	}
@@ -54,10 +53,13 @@ func unready(t *testing.T) *run {
 	return r
 }
 
+// Virtual time stands still during each real connection, so n1 is never too slow.
 func TestRun_NodeNeverReady(t *testing.T) {
-	err := unready(t).ready(t.Context())
-	if err == nil || !strings.Contains(err.Error(), "n2: not ready yet: port client accepts no connection") ||
-		strings.Contains(err.Error(), "n1") {
-		t.Errorf("got %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		err := unready(t).ready(t.Context())
+		if err == nil || !strings.Contains(err.Error(), "n2: not ready yet: port client accepts no connection") ||
+			strings.Contains(err.Error(), "n1") {
+			t.Errorf("got %v", err)
+		}
+	})
 }
