@@ -48,7 +48,7 @@ var readSet = workload.Op{F: history.Read, Key: "x", Model: history.ModelSet}
 // start starts servers in containers, and returns a session with its tables.
 func start(t *testing.T, p cluster.Program, d clients.Driver, count int) (clients.Session, []cluster.Node) {
 	t.Helper()
-	testenv.NeedDatabases(t)
+	testenv.Need(t, "databases", nil)
 	agent := testenv.Build(t, "schism/docker/testdata/agent")
 	runtime, err := docker.New(docker.Options{AgentBinary: agent, AgentArgs: []string{}})
 	if err != nil {

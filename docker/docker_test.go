@@ -44,10 +44,11 @@ func TestMain(m *testing.M) {
 }
 
 // newRuntime marks the test with clustertest.Parallel, and returns a runtime. The test needs an
-// engine that answers.
+// engine that answers, and runs only on request.
 func newRuntime(t *testing.T) *Runtime {
 	t.Helper()
 	clustertest.Parallel(t)
+	testenv.Need(t, "slow", nil)
 	return needEngine(t)
 }
 

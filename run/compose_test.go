@@ -38,6 +38,7 @@ func composeFolder(t *testing.T, variables string) string {
 // TestRun_ComposeFile tests a stack that was not written for schism.
 func TestRun_ComposeFile(t *testing.T) {
 	clustertest.Parallel(t)
+	testenv.Need(t, "slow", nil)
 	runtest.NeedCompose(t)
 	const sound = "READS=read-index\nCHECK_QUORUM=true\n"
 	for _, c := range []struct {

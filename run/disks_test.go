@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/run/runtest"
 	"schism/scenario"
 	"schism/systems/raftkv"
@@ -119,6 +120,9 @@ func TestNewestLog(t *testing.T) {
 // valid without that node, but only if the scenario requires the refusal.
 func TestCorruptTail(t *testing.T) {
 	runtest.OnEachRuntime(t, func(t *testing.T, runtime string) {
+		if runtime == "docker" {
+			testenv.Need(t, "slow", nil)
+		}
 		const file = "../configs/zoo/corrupt-tail-keeps-voting-off.yaml"
 		dir, h := asExpected(t, file, runtime)
 		wantRefusal(t, h)

@@ -18,6 +18,9 @@ import (
 // The proofs must show the difference.
 func TestEveryFault(t *testing.T) {
 	runtest.OnEachRuntime(t, func(t *testing.T, runtime string) {
+		if runtime == "docker" {
+			testenv.Need(t, "slow", nil)
+		}
 		for name, strikes := range map[string]bool{"in force": true, "without effect": false} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()

@@ -3,12 +3,9 @@ package run
 import (
 	"bytes"
 	"context"
-	"flag"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -22,12 +19,8 @@ import (
 	"schism/scenario"
 )
 
-// TestMain allows two clusters per processor, because they mostly wait. The flag -parallel
-// overrides this.
 func TestMain(m *testing.M) {
-	if err := flag.Set("test.parallel", strconv.Itoa(2*runtime.GOMAXPROCS(0))); err != nil {
-		panic(err)
-	}
+	testenv.MostlyWaiting()
 	memory.Register()
 	os.Exit(m.Run())
 }

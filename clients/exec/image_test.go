@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"schism/cluster/clustertest"
+	"schism/internal/testenv"
 	"schism/run/runtest"
 )
 
@@ -16,6 +17,7 @@ import (
 func TestRun_Image(t *testing.T) {
 	const image = "debian:bookworm-slim"
 	clustertest.Parallel(t)
+	testenv.Need(t, "slow", nil)
 	runtest.NeedDocker(t)
 	folder := t.TempDir()
 	build := osexec.Command("go", "build", "-o", filepath.Join(folder, "client"), "../../configs/clients/client.go")

@@ -13,6 +13,7 @@ import (
 	"schism/clients/raftkv"
 	"schism/cluster/clustertest"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/workload"
 )
 
@@ -31,6 +32,7 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 2 && os.Args[1] == asController {
 		control(os.Args[2])
 	}
+	testenv.MostlyWaiting()
 	os.Exit(m.Run())
 }
 

@@ -39,7 +39,7 @@ func newServer(t *testing.T) *server {
 func launch(t *testing.T, jetStream ...string) *server {
 	t.Helper()
 	clustertest.Alone(t)
-	testenv.NeedDatabases(t)
+	testenv.Need(t, "databases", nil)
 	m := cluster.Module{Command: "nats-server", Package: "github.com/nats-io/nats-server/v2", Version: "2.12.1"}
 	binary, err := m.Compile(t.Context(), runtime.GOARCH, t.Logf)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"schism/cluster"
 )
 
-// Benchmark measures how long faults take with five nodes. A schedule in seconds only makes sense if
-// they take much less.
+// Benchmark measures how long faults take with five nodes. A schedule in seconds only makes sense
+// if they take much less.
 func Benchmark(b *testing.B, runtime cluster.Runtime) {
 	program, nodes := testProgram(b), cluster.Names(5)
 	must := func(b *testing.B, err error) {

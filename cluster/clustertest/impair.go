@@ -108,7 +108,8 @@ func (b *bench) wantTransferred(t *testing.T, when string, want map[cluster.Link
 		}
 		for l, bounds := range want {
 			got := arrived[l].Messages
-			count := fmt.Sprintf("%d of %d messages arrived over %v, want %d to %d", got, load.Messages, l, bounds[0], bounds[1])
+			count := fmt.Sprintf("%d of %d messages arrived over %v, want %d to %d",
+				got, load.Messages, l, bounds[0], bounds[1])
 			if got > bounds[1] {
 				t.Fatalf("%s: %s", when, count)
 			}

@@ -16,6 +16,7 @@ import (
 	"schism/cluster/clustertest"
 	"schism/cluster/disk"
 	"schism/cluster/process"
+	"schism/internal/testenv"
 )
 
 // controllerEnv turns this test binary into a controller. It starts a cluster, cuts links and
@@ -29,6 +30,7 @@ func TestMain(m *testing.M) {
 			os.Exit(1)
 		}
 	}
+	testenv.MostlyWaiting()
 	os.Exit(m.Run())
 }
 

@@ -20,11 +20,17 @@ import (
 	"schism/internal/testenv"
 )
 
+func TestMain(m *testing.M) {
+	testenv.MostlyWaiting()
+	m.Run()
+}
+
 // TestScripts runs testdata/*.txtar against the command itself.
 func TestScripts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("each script runs the command, most of them a cluster too")
 	}
+	t.Parallel()
 	dir := filepath.Dir(testenv.Schism(t))
 	root, err := filepath.Abs("../..")
 	if err != nil {
@@ -54,16 +60,18 @@ func TestScripts(t *testing.T) {
 // testKey is the key of a script's own test in its values.
 type testKey struct{}
 
-// need is testenv.Need for scripts. The need is met if the command succeeds.
+// need is testenv.Need for scripts. The need is met unless the command fails.
 func need(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) < 2 {
-		ts.Fatalf("usage: need NAME COMMAND...")
+	if neg || len(args) == 0 {
+		ts.Fatalf("usage: need NAME [COMMAND...]")
 	}
-	out, err := exec.Command(args[1], args[2:]...).CombinedOutput()
-	if err != nil {
-		err = fmt.Errorf("%s: %w: %s", strings.Join(args[1:], " "), err, out)
+	var missing error
+	if command := args[1:]; len(command) > 0 {
+		if out, err := exec.Command(command[0], command[1:]...).CombinedOutput(); err != nil {
+			missing = fmt.Errorf("%s: %w: %s", strings.Join(command, " "), err, out)
+		}
 	}
-	testenv.Need(ts.Value(testKey{}).(testing.TB), args[0], err)
+	testenv.Need(ts.Value(testKey{}).(testing.TB), args[0], missing)
 }
 
 // exits runs a command that must end with exactly the given exit status.

@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// Schism returns the path of the program schism. Go keeps it in its build cache, so the tests of all
-// packages share one binary, and run.Run uses the same one for its nodes.
+// Schism returns the path of the program schism. Go keeps it in its build cache, so the tests of
+// all packages share one binary, and run.Run uses the same one for its nodes.
 //
 // Call it in every test that starts real nodes. It makes `go test` repeat the test when the program
 // changes.
@@ -67,7 +67,7 @@ func once(t testing.TB, pkg, kind string, build func() (string, error)) string {
 }
 
 // openSources opens all that a program is built from. The cache of `go test` does not see what a
-// child process reads, but it watches each file and folder of the module that the test itself opens.
+// child process reads, but it watches the files and folders of the module that the test opens.
 func openSources(pkg string) error {
 	const sources = `{{if and .Module .Module.Main}}{{println .Module.GoMod}}{{println .Dir}}` +
 		`{{range .EmbedFiles}}{{$.Dir}}/{{println .}}{{end}}{{end}}`

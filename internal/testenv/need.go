@@ -1,9 +1,10 @@
-// Package testenv lets a test say what it needs from the machine, and builds the programs that tests
-// run.
+// Package testenv lets a test say what it needs from the machine, and builds the programs that
+// tests run.
 package testenv
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"slices"
@@ -12,14 +13,13 @@ import (
 	"unicode"
 )
 
-// variable lists the needs that must be met, separated by commas. The name all stands for every need.
+// variable lists the needs that must be met, separated by commas. "all" means every need.
 const variable = "SCHISM_REQUIRE"
 
-// needs are the names that Need and SCHISM_REQUIRE accept.
+// needs are what a machine may lack.
 var needs = []string{
 	"chromium",
-	"databases", // permission to build etcd, MariaDB, NATS, PostgreSQL and Redis, which takes minutes
-	"docker",    // an engine, with `docker compose`
+	"docker", // an engine, with `docker compose`
 	"fuse",
 	"kubernetes", // the test cluster of kubernetes/testcluster
 	"linux",
@@ -30,12 +30,20 @@ var needs = []string{
 	"go", "java", "node", "python", "rust", // the languages of the client programs
 }
 
+// onRequest are the needs that are about time. Their tests run only if SCHISM_REQUIRE names them.
+var onRequest = map[string]string{
+	"databases": "it builds etcd, MariaDB, NATS, PostgreSQL or Redis, which takes minutes the first time",
+	"slow":      "it starts many containers",
+}
+
 // Need goes on if missing is nil. Otherwise it skips the test, or fails it if SCHISM_REQUIRE names
 // the need.
 func Need(t testing.TB, need string, missing error) {
 	t.Helper()
 	must := required(t, need)
 	switch {
+	case !must && onRequest[need] != "":
+		t.Skipf("needs %s=%s: %s", variable, need, onRequest[need])
 	case missing == nil:
 	case must:
 		t.Fatalf("%s asks for %s: %v", variable, need, missing)
@@ -60,14 +68,6 @@ func NeedRoot(t testing.TB) {
 	}
 }
 
-// NeedDatabases is Need for a test that builds a database of others. Such a test runs only on request.
-func NeedDatabases(t testing.TB) {
-	t.Helper()
-	if !required(t, "databases") {
-		Need(t, "databases", fmt.Errorf("the first build takes minutes; set %s=databases to run it", variable))
-	}
-}
-
 // required reports whether SCHISM_REQUIRE names a need. An unknown name fails the test, because a
 // typing mistake would otherwise allow the skip that it should forbid.
 func required(t testing.TB, need string) bool {
@@ -75,9 +75,10 @@ func required(t testing.TB, need string) bool {
 	names := strings.FieldsFunc(strings.ToLower(os.Getenv(variable)), func(r rune) bool {
 		return r == ',' || unicode.IsSpace(r)
 	})
+	known := slices.Concat([]string{"all"}, needs, slices.Sorted(maps.Keys(onRequest)))
 	for _, name := range append(names, need) {
-		if name != "all" && !slices.Contains(needs, name) {
-			t.Fatalf("%q is not a need; %s can name all, %s", name, variable, strings.Join(needs, ", "))
+		if !slices.Contains(known, name) {
+			t.Fatalf("%q is not a need; %s can name %s", name, variable, strings.Join(known, ", "))
 		}
 	}
 	return slices.Contains(names, need) || slices.Contains(names, "all")

@@ -25,6 +25,7 @@ func (e *ending) end(format string, args ...any) {
 func TestNeed(t *testing.T) {
 	noFUSE := func(t testing.TB) { Need(t, "fuse", errors.New("no /dev/fuse")) }
 	hasFUSE := func(t testing.TB) { Need(t, "fuse", nil) }
+	slow := func(t testing.TB) { Need(t, "slow", nil) }
 	for _, c := range []struct {
 		require string
 		test    func(testing.TB)
@@ -39,8 +40,9 @@ func TestNeed(t *testing.T) {
 		{"all", noFUSE, "fails: SCHISM_REQUIRE asks for fuse"},
 		{"dokcer", hasFUSE, `fails: "dokcer" is not a need`},
 		{"", func(t testing.TB) { Need(t, "fuze", nil) }, `fails: "fuze" is not a need`},
-		{"docker", NeedDatabases, "skips: needs databases"},
-		{"databases", NeedDatabases, "goes on"},
+		{"docker", slow, "skips: needs SCHISM_REQUIRE=slow"},
+		{"slow", slow, "goes on"},
+		{"all", slow, "goes on"},
 	} {
 		t.Setenv(variable, c.require)
 		e, ended := &ending{TB: t, how: "goes on"}, make(chan struct{})
