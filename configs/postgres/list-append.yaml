@@ -1,7 +1,7 @@
 # Serializable transactions at the primary, while the standby is cut off and killed, and the primary
 # itself is killed. No standby is promoted, so the primary goes on with its own data.
 name: list-append
-description: PostgreSQL's serializable transactions stay so while its servers are killed and cut off.
+description: PostgreSQL's transactions stay serializable while its servers are killed and cut off.
 cluster:
   runtime: docker
   nodes: 2

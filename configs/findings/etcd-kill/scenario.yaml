@@ -2,8 +2,8 @@
 # members do so nearly all the time. The variants differ in the version alone.
 name: etcd-kill
 description: >-
-  A member of etcd 3.5.0 to 3.5.2 that is killed under load can skip a write for ever. It had noted
-  on its disk that the write was done before it was. After the restart, the member answers even
+  A member of etcd 3.5.0 to 3.5.2 that is killed under load can skip a write forever. It had marked
+  the write as applied on its disk before it applied it. After the restart, the member answers even
   linearizable reads without the write, which the others have.
 source: https://github.com/etcd-io/etcd/issues/13766
 cluster:
