@@ -58,16 +58,17 @@ func (p *prover) complete(need, ats []int32, since, then int64) bool {
 	return true
 }
 
-// withWriters adds to a short proof the writes that are missing in it.
-func (p *prover) withWriters(ats []int32, now int64) []int32 {
+// withWriters adds to a short proof the writes that are missing in it. It adds those that a cas
+// may have seen only if ofCAS is set.
+func (p *prover) withWriters(ats []int32, now int64, ofCAS bool) []int32 {
 	all := slices.Clone(ats)
 	for _, at := range ats {
 		o := &p.key.ops[at]
 		need := p.writers[o.from]
-		switch o.kind {
-		case write, cas:
+		switch {
+		case o.kind == write, o.kind == cas && !ofCAS:
 			continue
-		case notFrom:
+		case o.kind == notFrom:
 			need = p.changes
 		}
 		for _, w := range need {

@@ -36,7 +36,10 @@ func kinds() []checkertest.Kind {
 // random small histories. In a linearizable history, no anomaly may be found.
 func TestEveryWayAgrees(t *testing.T) { checkertest.Agree(t, kinds()) }
 
-func FuzzEveryWayAgrees(f *testing.F) { checkertest.Fuzz(f, kinds()) }
+func FuzzEveryWayAgrees(f *testing.F) {
+	f.Add(uint64(56), uint64(6), uint8(22)) // the proof needs the write that a cas saw
+	checkertest.Fuzz(f, kinds())
+}
 
 func judge(h *history.History) (checkertest.Judgement, error) {
 	k := split(h)[0]

@@ -85,10 +85,12 @@ func (j *judgement) searchProof(p *prover, limit time.Duration) []*finding {
 	ats, now := j.key.beginning(j.Bad)
 	p.short = true
 	ats = p.shrink(p.latest(ats, now, limit/4), now, limit/4)
-	if all := p.withWriters(ats, now); len(all) <= longestList {
-		p.short = false
-		if p.short = !p.proves(all, now, max(limit/4, proveTime)); !p.short { // a cas may need more writes
-			ats = p.shrink(all, now, limit/4)
+	for _, ofCAS := range []bool{false, true} { // mostly it does not matter what a cas saw
+		if all := p.withWriters(ats, now, ofCAS); p.short && len(all) <= longestList {
+			p.short = false
+			if p.short = !p.proves(all, now, max(limit/4, proveTime)); !p.short {
+				ats = p.shrink(all, now, limit/4)
+			}
 		}
 	}
 	if !p.proves(ats, now, max(limit, proveTime)) {
