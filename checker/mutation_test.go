@@ -157,15 +157,16 @@ func TestEveryComparisonMatters(t *testing.T) {
 			all, survivors := 0, 0
 			binary, mutants := build(t, pkg)
 			began := time.Now()
-			if out, fails := run(t, pkg, binary, "", "Agree"); fails {
+			if out, fails := run(t, pkg, binary, "", "Agree", 10*time.Minute); fails {
 				t.Fatalf("the tests fail without a mutant: %s", out)
 			}
 			t.Logf("without a mutant all tests pass, in %v", time.Since(began))
+			limit := max(time.Minute, 3*time.Since(began)) // a slow machine must not pass for a mutant that hangs
 			for _, m := range mutants {
 				all++
 				if why, known := equivalent[m.name]; known {
 					t.Logf("%s: %s", m.name, why)
-				} else if out, fails := run(t, pkg, binary, m.name, m.tests); !fails {
+				} else if out, fails := run(t, pkg, binary, m.name, m.tests, limit); !fails {
 					survivors++
 					t.Errorf("%s, line %d: no test fails when it is flipped", m.name, m.line)
 				} else if bytes.Contains(out, []byte("test timed out")) {
@@ -273,11 +274,11 @@ func rewrite(t *testing.T, pkg, name string, funcs []string) ([]byte, []mutant) 
 }
 
 // run reports whether a test fails with one mutant. A test that does not end counts as failed.
-func run(t *testing.T, pkg, binary, mutant, tests string) (out []byte, fails bool) {
+func run(t *testing.T, pkg, binary, mutant, tests string, limit time.Duration) (out []byte, fails bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), limit+time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, binary, "-test.failfast", "-test.timeout=1m", "-test.run="+tests)
+	cmd := exec.CommandContext(ctx, binary, "-test.failfast", "-test.timeout="+limit.String(), "-test.run="+tests)
 	cmd.Dir = pkg
 	cmd.Env = append(os.Environ(), mutantEnv+"="+strings.TrimSpace(mutant))
 	out, err := cmd.CombinedOutput()
