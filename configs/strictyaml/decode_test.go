@@ -100,6 +100,7 @@ func TestDecode_HostileFiles(t *testing.T) {
 		"only a comment":      {"# nothing\n", "the file is empty"},
 		"no mapping":          {"- a\n", "want fields, each as `name: value`, found a list"},
 		"a tab":               {"name: a\n\tcount: 1\n", "f.yaml:2:1: invalid YAML: a tab cannot stand here (write spaces"},
+		"first line indented": {" name: a\ncount: 1\n", "did not find expected <document start> (check indentation"},
 		"not closed":          {"name: [a\n", "invalid YAML"},
 		"10^20":               {"count: 100000000000000000000\n", "f.yaml:1:8: 100000000000000000000 is out of range"},
 		"a negative seed":     {"seed: -1\n", "f.yaml:1:7: want a whole number"},

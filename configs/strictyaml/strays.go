@@ -1,6 +1,7 @@
 package strictyaml
 
 import (
+	"bytes"
 	"regexp"
 	"slices"
 	"sort"
@@ -61,8 +62,11 @@ func (d *Document) blameStray(data []byte, cause error) bool {
 	lines := strings.Split(string(data), "\n")
 	for _, s := range strays {
 		cured := func(n int) bool {
-			var doc yaml.Node
-			err := yaml.Unmarshal(s.repaired(lines, n), &doc)
+			dec := yaml.NewDecoder(bytes.NewReader(s.repaired(lines, n)))
+			err := dec.Decode(new(yaml.Node))
+			if err == nil { // as in parse: the error may come after the end of the first document
+				err = dec.Decode(new(yaml.Node))
+			}
 			return err == nil || err.Error() != cause.Error()
 		}
 		if !cured(len(lines)) {
