@@ -7,9 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
+	"unicode/utf8"
 )
 
 // byJSON decodes a line only with encoding/json, without a fast path for common lines.
@@ -31,6 +33,27 @@ func twiceOrMissing(line []byte) error {
 	if err := json.Unmarshal(line, &fields); err != nil {
 		return err
 	}
+	if all := countFields(line); all != len(fields) {
+		return fmt.Errorf("%d fields, %d different ones", all, len(fields))
+	}
+	for name := range fields {
+		for _, known := range []string{"index", "time", "process", "type", "f", "node", "key", "value", "error", "found",
+			"attempts", "name"} {
+			if name != known && strings.EqualFold(name, known) {
+				return fmt.Errorf("%s for %s", name, known)
+			}
+		}
+	}
+	for _, name := range []string{"index", "time", "process", "type", "f"} {
+		if _, is := fields[name]; !is {
+			return fmt.Errorf("no %s", name)
+		}
+	}
+	return nil
+}
+
+// countFields counts the fields of an object, with those that repeat a name.
+func countFields(line []byte) int {
 	all := 0
 	in := json.NewDecoder(bytes.NewReader(line))
 	for depth, name := 0, false; ; {
@@ -55,24 +78,14 @@ func twiceOrMissing(line []byte) error {
 			name = true
 		}
 	}
-	if all != len(fields) {
-		return fmt.Errorf("%d fields, %d different ones", all, len(fields))
-	}
-	for name := range fields {
-		for _, known := range []string{"index", "time", "process", "type", "f", "node", "key", "value", "error", "found",
-			"attempts", "name"} {
-			if name != known && strings.EqualFold(name, known) {
-				return fmt.Errorf("%s for %s", name, known)
-			}
-		}
-	}
-	for _, name := range []string{"index", "time", "process", "type", "f"} {
-		if _, is := fields[name]; !is {
-			return fmt.Errorf("no %s", name)
-		}
-	}
-	return nil
+	return all
 }
+
+var surrogate = regexp.MustCompile(`(?i)\\ud[89a-f]`)
+
+// lossy reports whether encoding/json may replace a part of the text by U+FFFD. It does so
+// silently, so it is no reference for the names and keys that the decoder refuses.
+func lossy(text string) bool { return !utf8.ValidString(text) || surrogate.MatchString(text) }
 
 // The fast path accepts all lines that the Recorder writes, and decodes them correctly.
 func TestDecode_PlainScan(t *testing.T) {
@@ -129,6 +142,9 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line []byte) {
 		var got Event
 		err := newDecoder().event(line, &got)
+		if err != nil && lossy(string(line)) {
+			return
+		}
 		want, wrong := byJSON(line)
 		if (err == nil) != (wrong == nil) {
 			t.Fatalf("error %v; encoding/json: %v", err, wrong)

@@ -26,7 +26,7 @@ func readPlainly(text string) (events []Event, err error) {
 			var h Header
 			var fields map[string]json.RawMessage
 			if err := json.Unmarshal([]byte(line), &h); err != nil || h.Schism == 0 || h.Schism > Format ||
-				json.Unmarshal([]byte(line), &fields) != nil {
+				json.Unmarshal([]byte(line), &fields) != nil || countFields([]byte(line)) != len(fields) {
 				return nil, errors.New("no header")
 			}
 			for name := range fields {
@@ -95,6 +95,9 @@ func FuzzReader(f *testing.F) {
 		want, wrong := readPlainly(text)
 		for _, ahead := range []bool{false, true} {
 			got, err := drain(text, int(block), ahead)
+			if err != nil && lossy(text) {
+				continue
+			}
 			if wrong == nil && text == "" {
 				wrong = errors.New("empty")
 			}
