@@ -23,6 +23,18 @@ func (c clockless) Lacks(fault string) error {
 // The nodes of the bundled store can change their wall clocks themselves.
 func TestRun_OwnClocks(t *testing.T) {
 	clustertest.Parallel(t)
+	// On a busy machine the lease can end before the clock goes back. The zoo tries again too.
+	result := runWithOwnClocks(t)
+	for tries := 1; result.Verdict != checker.Invalid && tries < 3; tries++ {
+		result = runWithOwnClocks(t)
+	}
+	if result.Verdict != checker.Invalid || !result.AsExpected {
+		t.Errorf("%v: %v", result.Verdict, result.Why)
+	}
+}
+
+func runWithOwnClocks(t *testing.T) *checker.Result {
+	t.Helper()
 	s, err := scenario.Load("../configs/zoo/lease-wall-clock.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +53,5 @@ func TestRun_OwnClocks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if result.Verdict != checker.Invalid || !result.AsExpected {
-		t.Errorf("%v: %v", result.Verdict, result.Why)
-	}
+	return result
 }

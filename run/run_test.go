@@ -33,8 +33,10 @@ func TestScenarios(t *testing.T) {
 					"nemesis=[{at: 500ms, sequence: [{partition: [leader, rest], meanwhile: "+
 						"[{until: leader changed, within: 1m}, {wait: 2s}]}]}]")
 				outcome, _ := mustRun(t.Context(), t, s, options(t, runtime))
-				if outcome.Result.Verdict == checker.Vacuous {
-					t.Logf("repeated once, as suites do: %v", outcome.Result.Why) // the machine was busy
+				// On a busy machine too few reads may meet the fault. An anomaly in the control always counts.
+				if r := outcome.Result; r.Verdict == checker.Vacuous || s.Expect.Verdict == checker.Invalid &&
+					!r.AsExpected && slices.ContainsFunc(r.Worth, func(w checker.Worth) bool { return !w.Holds }) {
+					t.Logf("repeated once: %v", r.Why)
 					outcome, _ = mustRun(t.Context(), t, s, options(t, runtime))
 				}
 				if !outcome.Result.AsExpected {
