@@ -181,6 +181,23 @@ func (n *node) Fsync(_ context.Context, f fusefs.FileHandle, _ uint32) syscall.E
 	return n.disk.sync(n, f)
 }
 
+// OpendirHandle implements fs.NodeOpendirHandler. It hides the handle's Fsyncdir, which go-fuse
+// would call instead of Fsync.
+func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
+	f, fuseFlags, errno := n.LoopbackNode.OpendirHandle(ctx, flags)
+	if errno != 0 {
+		return nil, 0, errno
+	}
+	return struct{ listing }{f.(listing)}, fuseFlags, 0
+}
+
+// listing is an open directory.
+type listing interface {
+	fusefs.FileReaddirenter
+	fusefs.FileSeekdirer
+	fusefs.FileReleasedirer
+}
+
 // file is an open file.
 type file struct {
 	*fusefs.LoopbackFile
