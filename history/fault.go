@@ -114,6 +114,8 @@ type Exit struct {
 	Words string `json:"words,omitempty"`
 	// NoMemory is true if the system killed a process for lack of memory at that time.
 	NoMemory bool `json:"no_memory,omitempty"`
+	// Excuse is why the runtime doubts that the node is to blame.
+	Excuse string `json:"excuse,omitempty"`
 
 	Node  string        `json:"-"`
 	Text  string        `json:"-"` // "n1 exited unexpectedly, exit status 2: panic: no leader"

@@ -338,7 +338,7 @@ func (r *run) incident(i cluster.Incident) {
 	if i.Kind == cluster.Exited {
 		e.F, e.Value = history.Exited, history.Encode(history.Exit{
 			Status: i.Exit.Status, Signal: i.Exit.Signal, Words: strictyaml.Mask(i.Exit.Words),
-			NoMemory: memoryKills() > r.killsBefore,
+			NoMemory: memoryKills() > r.killsBefore, Excuse: i.Exit.Excuse,
 		})
 	}
 	if i.LastLine != "" {

@@ -37,6 +37,7 @@ func TestExits(t *testing.T) {
 		{"no memory", history.Exit{Signal: 9, NoMemory: true}, history.FaultLife{}, nil, checker.Unknown,
 			"had run out of memory"},
 		{"killed from outside", history.Exit{Signal: 9}, history.FaultLife{}, nil, checker.Unknown, "outside of the node"},
+		{"liveness probe", history.Exit{Excuse: "a probe failed"}, history.FaultLife{}, nil, checker.Unknown, "a probe"},
 		{"full disk of the machine", history.Exit{Words: "write: no space left on device"}, history.FaultLife{}, nil,
 			checker.Unknown, "no space left"},
 		{"after a power loss", history.Exit{Words: panicked}, life(1, 2, history.PowerLost, "n1"), nil, checker.Unknown,

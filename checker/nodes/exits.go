@@ -76,6 +76,9 @@ const aftermath = 10 * time.Second
 
 // excuse returns why a node may have exited without a bug, or nothing if only a bug explains it.
 func excuse(h *history.History, x history.Exit) string {
+	if x.Excuse != "" {
+		return x.Excuse
+	}
 	if signal := syscall.Signal(x.Signal); signal == syscall.SIGKILL && x.NoMemory {
 		return "the machine had run out of memory and killed processes"
 	} else if slices.Contains(outside, signal) {
