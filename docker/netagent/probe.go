@@ -28,9 +28,16 @@ type udpProber struct {
 // tally will follow.
 const maxTallies = 16
 
-// listenProbes uses any free port, because the agent does not know which ports the node needs.
+// ProbePort is the UDP port for probes. It is fixed, so that a network policy can allow it, and
+// above the ports that Linux hands out.
+const ProbePort = 61793
+
+// listenProbes uses any free port if the node has taken ProbePort.
 func listenProbes() (*udpProber, error) {
-	socket, err := net.ListenUDP("udp", &net.UDPAddr{}) // IPv4, and IPv6 if there is any
+	socket, err := net.ListenUDP("udp", &net.UDPAddr{Port: ProbePort}) // IPv4, and IPv6 if there is any
+	if err != nil {
+		socket, err = net.ListenUDP("udp", &net.UDPAddr{})
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen for probes: %w", err)
 	}
