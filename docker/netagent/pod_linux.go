@@ -83,7 +83,7 @@ func (p Pod) enter() error {
 	return unix.Exec(binary, os.Args, append(os.Environ(), entered+"="+p.UID))
 }
 
-// machineInit is a process in the network of the machine.
+// machineInit is a process in the namespaces of the machine.
 const machineInit = 1
 
 // networkOf opens the network namespace of a pod with these processes. Not each of them will do:
@@ -164,7 +164,7 @@ func (m *podMembers) belongs(pid int) (bool, error) {
 	} else {
 		seen = nil
 	}
-	mine, err := runsIn(pid, m.uid)
+	mine, err := runsIn("/proc", pid, m.uid)
 	if seen == nil && err == nil && !mine {
 		m.foreign[pid] = &sightings{now, now}
 	}
@@ -175,17 +175,26 @@ func (m *podMembers) belongs(pid int) (bool, error) {
 }
 
 // runsIn reports whether a process runs in a pod. The name of its control group has the pod's id,
-// with _ for - where systemd makes the groups.
-func runsIn(pid int, uid string) (bool, error) {
-	groups, err := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid))
-	return strings.Contains(strings.ReplaceAll(string(groups), "_", "-"), "pod"+uid), err
+// with _ for - where systemd makes the groups. CRI-O also puts conmon there, its monitor of each
+// container. That has the mounts or the network of the machine, and no fault may touch it.
+func runsIn(proc string, pid int, uid string) (bool, error) {
+	groups, err := os.ReadFile(fmt.Sprintf("%s/%d/cgroup", proc, pid))
+	if !strings.Contains(strings.ReplaceAll(string(groups), "_", "-"), "pod"+uid) {
+		return false, err
+	}
+	ofMachine := func(kind string) bool {
+		own, err := os.Readlink(fmt.Sprintf("%s/%d/ns/%s", proc, pid, kind))
+		machine, _ := os.Readlink(fmt.Sprintf("%s/%d/ns/%s", proc, machineInit, kind))
+		return err == nil && own == machine
+	}
+	return !ofMachine("mnt") && !ofMachine("net"), nil
 }
 
 func inPod(uid string) (pids []int, err error) {
 	entries, err := os.ReadDir("/proc")
 	for _, entry := range entries {
 		if pid, err := strconv.Atoi(entry.Name()); err == nil {
-			if in, err := runsIn(pid, uid); err == nil && in {
+			if in, err := runsIn("/proc", pid, uid); err == nil && in {
 				pids = append(pids, pid)
 			}
 		}

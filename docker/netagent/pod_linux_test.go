@@ -1,6 +1,7 @@
 package netagent
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -28,6 +29,33 @@ func TestNetworkOf(t *testing.T) {
 	defer namespace.Close()
 	if want := fmt.Sprintf("/proc/%d/ns/net", database.Process.Pid); namespace.Name() != want {
 		t.Errorf("got %s, want %s", namespace.Name(), want)
+	}
+}
+
+func TestRunsIn(t *testing.T) {
+	const pod = "0::/kubepods.slice/kubepods-pod12_ab.slice/"
+	proc := t.TempDir()
+	for i, p := range []struct {
+		name, group, mounts, network string
+		want                         bool
+	}{
+		{"init", "0::/init.scope", "machine", "machine", false},
+		{"the database", pod + "crio-c0ffee.scope", "container", "pod", true},
+		{"conmon", pod + "crio-conmon-c0ffee.scope", "machine", "machine", false},
+		{"conmon with the mounts of CRI-O", pod + "crio-conmon-c0ffee.scope", "engine", "machine", false},
+		{"a network helper", pod + "helper.scope", "machine", "pod", false},
+		{"another pod", "0::/kubepods/pod34-cd/beef", "other", "other", false},
+	} {
+		pid := machineInit + i
+		at := fmt.Sprintf("%s/%d/", proc, pid)
+		err := errors.Join(os.MkdirAll(at+"ns", 0o700), os.WriteFile(at+"cgroup", []byte(p.group), 0o600),
+			os.Symlink(p.mounts, at+"ns/mnt"), os.Symlink(p.network, at+"ns/net"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if in, err := runsIn(proc, pid, "12-ab"); in != p.want || err != nil {
+			t.Errorf("%s: in the pod: %v, %v", p.name, in, err)
+		}
 	}
 }
 
