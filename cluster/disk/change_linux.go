@@ -122,11 +122,16 @@ func (d *Disk) damage(c cluster.DiskChange) (string, error) {
 	if len(did) == 0 {
 		return "", fmt.Errorf("no file matches %s, or all are empty", c.Files)
 	}
+	return firstFiles(did), nil
+}
+
+// firstFiles joins texts about files, and shortens a long list.
+func firstFiles(texts []string) string {
 	const shown = 3
-	if more := len(did) - shown; more > 0 {
-		did = append(did[:shown], fmt.Sprintf("and %d more files", more))
+	if more := len(texts) - shown; more > 1 {
+		return fmt.Sprintf("%s, and %d more files", strings.Join(texts[:shown], ", "), more)
 	}
-	return strings.Join(did, ", "), nil
+	return strings.Join(texts, ", ")
 }
 
 // rewrite replaces the content of a file, and reads it back.

@@ -4,9 +4,13 @@
 // A Disk has two copies of all files. Programs see and change the copy "live", through FUSE. An
 // fsync copies what has changed to the copy "saved". A power loss replaces live by saved.
 //
-// Like ext4 and XFS, a Disk keeps changes of names in order: an fsync of any file saves all earlier
-// ones. But it saves the content of a file only with an fsync of this file. sync and syncfs do
-// nothing, because the kernel does not forward them.
+// Like ext4 and XFS, a Disk keeps changes of names in order: an fsync of any file or directory
+// saves all earlier ones. But it saves the content of a file only with an fsync of this file. The
+// kernel turns fdatasync, msync and synchronous writes into an fsync.
+//
+// sync and syncfs do nothing. The kernel forwards them only to virtiofs and, since Linux 6.18, to
+// FUSE on a block device. A dirty mapped page is no substitute: its writeback does not show who
+// caused it, so any process of the machine could hide a loss.
 package disk
 
 import (
@@ -46,7 +50,7 @@ type Disk struct {
 
 	mu      sync.Mutex
 	changes []change          // of names and attributes since the last fsync, oldest first
-	dirty   map[uint64]chunks // contents since the last fsync, by inode
+	dirty   map[uint64]*edits // contents since the last fsync, by inode
 	broken  error             // why saved is not what it should be
 
 	fault    atomic.Pointer[cluster.DiskFault]
@@ -124,7 +128,7 @@ func (d *Disk) Data() string { return filepath.Join(d.point, "data") }
 func (d *Disk) Save() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.changes, d.dirty, d.broken = nil, map[uint64]chunks{}, nil
+	d.changes, d.dirty, d.broken = nil, map[uint64]*edits{}, nil
 	return replace(d.saved, d.live)
 }
 
@@ -133,7 +137,7 @@ func (d *Disk) mount() (err error) {
 	if err != nil {
 		return err
 	}
-	d.changes, d.dirty = nil, map[uint64]chunks{}
+	d.changes, d.dirty = nil, map[uint64]*edits{}
 	unchanged := time.Hour // only this process changes the files
 	if asRoot {
 		// The kernel ends the mount when the last process with its connection is gone. A node that had
@@ -213,15 +217,15 @@ func (d *Disk) Close() error {
 
 // loss is what a power loss destroys.
 type loss struct {
-	files int   // number of files whose content has changed since their last fsync
-	bytes int64 // size of these changes
-	names int   // number of changes of names since the last fsync
+	files []string // the files whose content has changed since their last fsync
+	bytes int64    // size of these changes
+	names int      // number of changes of names since the last fsync
 }
 
 func (l loss) String() string {
 	var parts []string
-	if l.files > 0 {
-		parts = append(parts, fmt.Sprintf("content of %d files (%d kB)", l.files, (l.bytes+999)/1000))
+	if len(l.files) > 0 {
+		parts = append(parts, fmt.Sprintf("content of %s (%d kB)", firstFiles(l.files), (l.bytes+999)/1000))
 	}
 	if l.names > 0 {
 		parts = append(parts, fmt.Sprintf("names changed: %d", l.names))
@@ -293,9 +297,9 @@ func (d *Disk) unsaved() (loss, error) {
 		if err != nil {
 			return err
 		}
-		if dirty := d.dirty[info.Sys().(*syscall.Stat_t).Ino]; len(dirty) > 0 {
-			lost.files++
-			lost.bytes += int64(len(dirty)) * chunkSize
+		if dirty := d.dirty[info.Sys().(*syscall.Stat_t).Ino]; dirty != nil {
+			lost.files = append(lost.files, entry.Name())
+			lost.bytes += int64(len(dirty.chunks)) * chunkSize
 		}
 		return nil
 	})

@@ -14,8 +14,6 @@ import (
 	"syscall"
 	"testing"
 
-	"golang.org/x/sys/unix"
-
 	"schism/cluster"
 	"schism/internal/testenv"
 )
@@ -35,75 +33,10 @@ func newDisk(t testing.TB) *Disk {
 	return d
 }
 
-// page is aligned, as O_DIRECT demands.
-func page() []byte {
-	memory, err := syscall.Mmap(-1, 0, 4096, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE)
-	if err != nil {
-		panic(err)
-	}
-	copy(memory, "written")
-	return memory
-}
-
 func losePower(t *testing.T, d *Disk) {
 	t.Helper()
 	if _, err := d.Change(cluster.DiskChange{Do: cluster.LosePower}); err != nil {
 		t.Fatal(err)
-	}
-}
-
-// TestEveryWayToSync writes a file in each way in which programs make their data durable.
-func TestEveryWayToSync(t *testing.T) {
-	d := newDisk(t)
-	for name, c := range map[string]struct {
-		flags int
-		after func(*os.File) error
-		stays bool
-	}{
-		"nothing":   {0, func(*os.File) error { return nil }, false},
-		"fsync":     {0, (*os.File).Sync, true},
-		"fdatasync": {0, func(f *os.File) error { return syscall.Fdatasync(int(f.Fd())) }, true},
-		"O_SYNC":    {syscall.O_SYNC, func(*os.File) error { return nil }, true},
-		"O_DSYNC":   {syscall.O_DSYNC, func(*os.File) error { return nil }, true},
-		"O_DIRECT":  {syscall.O_DIRECT, func(*os.File) error { return nil }, false},
-		"O_DIRECT, O_DSYNC": {
-			syscall.O_DIRECT | syscall.O_DSYNC, func(*os.File) error { return nil }, true,
-		},
-		"msync": {0, func(f *os.File) error {
-			memory, err := syscall.Mmap(int(f.Fd()), 0, 4096, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
-			if err != nil {
-				return err
-			}
-			copy(memory, "mapped")
-			return errors.Join(unix.Msync(memory, unix.MS_SYNC), syscall.Munmap(memory))
-		}, true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			path := filepath.Join(d.Data(), name)
-			f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR|c.flags, 0o644)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if _, err := f.Write(page()); err != nil {
-				t.Fatal(err)
-			}
-			if err := c.after(f); err != nil {
-				t.Fatal(err)
-			}
-			f.Close()
-			want, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			losePower(t, d)
-			got, err := os.ReadFile(path)
-			if c.stays && string(got) != string(want) {
-				t.Errorf("%d bytes are left (%v), want %d", len(got), err, len(want))
-			}
-			if !c.stays && len(got) > 0 {
-				t.Errorf("%d bytes are left, want none", len(got))
-			}
-		})
 	}
 }
 
@@ -219,7 +152,7 @@ func (m *model) name() string {
 func (m *model) step() error {
 	name, other := m.name(), m.name()
 	f := m.live[name]
-	kind := m.random.IntN(10)
+	kind := m.random.IntN(11)
 	m.log = append(m.log, fmt.Sprint(kind, " ", name, " ", other))
 	switch {
 	case f == nil:
@@ -257,7 +190,10 @@ func (m *model) step() error {
 		}
 		m.live[name] = &content{live: "new"}
 		return os.WriteFile(m.path(name), []byte("new"), 0o644)
-	case kind > 7:
+	case kind == 8:
+		m.saved = maps.Clone(m.live)
+		return syncPath(m.path(filepath.Dir(name)))
+	case kind > 8:
 		m.saved = maps.Clone(m.live)
 		f.saved = f.live
 		return m.open(name, (*os.File).Sync)

@@ -3,6 +3,7 @@ package disk
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -33,7 +34,7 @@ func (n *node) Create(
 	ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut,
 ) (child *fusefs.Inode, f fusefs.FileHandle, fuseFlags uint32, errno syscall.Errno) {
 	errno = n.disk.change(space, func() (change, syscall.Errno) {
-		child, f, fuseFlags, errno = n.LoopbackNode.Create(ctx, name, flags, mode, out)
+		child, f, fuseFlags, errno = n.LoopbackNode.Create(ctx, name, flags&^emulated, mode, out)
 		if errno == 0 {
 			f = &file{f.(*fusefs.LoopbackFile), child.Operations().(*node)}
 		}
@@ -118,13 +119,6 @@ func (n *node) Setattr(
 	ctx context.Context, f fusefs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut,
 ) syscall.Errno {
 	return n.disk.change(0, func() (change, syscall.Errno) {
-		var was fuse.AttrOut
-		size, resized := in.GetSize()
-		if resized {
-			if errno := n.Getattr(ctx, f, &was); errno != 0 {
-				return nil, errno
-			}
-		}
 		if f, ok := f.(*file); ok {
 			if errno := f.LoopbackFile.Setattr(ctx, in, out); errno != 0 {
 				return nil, errno
@@ -132,11 +126,15 @@ func (n *node) Setattr(
 		} else if errno := n.LoopbackNode.Setattr(ctx, nil, in, out); errno != 0 {
 			return nil, errno
 		}
-		if resized {
-			n.disk.mark(n, min(size, was.Size), max(size, was.Size))
+		attributes := uint32(fuse.FATTR_MODE | fuse.FATTR_UID | fuse.FATTR_GID)
+		if size, resized := in.GetSize(); resized {
+			e := n.disk.edit(n)
+			e.shortest = min(e.shortest, int64(size))
+		} else {
+			attributes |= fuse.FATTR_MTIME // otherwise the time is saved with the content
 		}
 		path := n.where(f)
-		if in.Valid&(fuse.FATTR_MODE|fuse.FATTR_UID|fuse.FATTR_GID) == 0 || path == "" {
+		if in.Valid&attributes == 0 || path == "" {
 			return nil, 0
 		}
 		return attributed(path, out.Attr), 0
@@ -153,6 +151,11 @@ func (n *node) where(f fusefs.FileHandle) string {
 		if path, ok := strings.CutPrefix(path, n.disk.live); err == nil && ok && !strings.HasSuffix(path, " (deleted)") {
 			return path
 		}
+		var about fuse.AttrOut
+		if f.Getattr(context.Background(), &about) != 0 || about.Nlink == 0 {
+			return ""
+		}
+		return nameOf(n.disk.live, about.Ino) // a hard link is left
 	}
 	if _, parent := n.Parent(); parent == nil && !n.IsRoot() {
 		return ""
@@ -160,9 +163,26 @@ func (n *node) where(f fusefs.FileHandle) string {
 	return n.Path(nil)
 }
 
+// nameOf searches root for a name of the inode. It returns "" if there is none.
+func nameOf(root string, ino uint64) (name string) {
+	_ = filepath.Walk(root, func(path string, info fs.FileInfo, err error) error {
+		if err != nil || fuse.ToAttr(info).Ino != ino {
+			return nil
+		}
+		name = path[len(root):]
+		return fs.SkipAll
+	})
+	return name
+}
+
+// emulated are the flags of open that the kernel and the disk deal with, so the live copy does not
+// get them. The kernel truncates with Setattr, and calls Fsync after a synchronous write. A program
+// may switch O_DIRECT off later, which the live copy would not notice.
+const emulated = syscall.O_TRUNC | syscall.O_SYNC | syscall.O_DSYNC | syscall.O_DIRECT
+
 // Open implements fs.NodeOpener.
 func (n *node) Open(ctx context.Context, flags uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
-	f, fuseFlags, errno := n.LoopbackNode.Open(ctx, flags&^syscall.O_TRUNC) // the kernel truncates it with Setattr
+	f, fuseFlags, errno := n.LoopbackNode.Open(ctx, flags&^emulated)
 	if errno != 0 {
 		return nil, 0, errno
 	}
@@ -217,7 +237,7 @@ func (f *file) Read(ctx context.Context, buffer []byte, offset int64) (fuse.Read
 
 // Write implements fs.FileWriter.
 func (f *file) Write(ctx context.Context, data []byte, offset int64) (written uint32, errno syscall.Errno) {
-	errno = f.write(uint64(offset), len(data), func() syscall.Errno {
+	errno = f.write(uint64(offset), len(data), true, func() syscall.Errno {
 		written, errno = f.LoopbackFile.Write(ctx, data, offset)
 		return errno
 	})
@@ -230,7 +250,7 @@ func (f *file) Writev(ctx context.Context, data [][]byte, offset int64) (written
 	for _, part := range data {
 		size += len(part)
 	}
-	errno = f.write(uint64(offset), size, func() syscall.Errno {
+	errno = f.write(uint64(offset), size, true, func() syscall.Errno {
 		written, errno = f.LoopbackFile.Writev(ctx, data, offset)
 		return errno
 	})
@@ -239,11 +259,15 @@ func (f *file) Writev(ctx context.Context, data [][]byte, offset int64) (written
 
 // Allocate implements fs.FileAllocater.
 func (f *file) Allocate(ctx context.Context, offset, size uint64, mode uint32) syscall.Errno {
-	return f.write(offset, int(size), func() syscall.Errno { return f.LoopbackFile.Allocate(ctx, offset, size, mode) })
+	zeroes := mode&(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_ZERO_RANGE) != 0
+	return f.write(offset, int(size), zeroes, func() syscall.Errno {
+		return f.LoopbackFile.Allocate(ctx, offset, size, mode)
+	})
 }
 
-// write executes do, which writes to a part of the file. A full disk can change what is there.
-func (f *file) write(offset uint64, size int, do func() syscall.Errno) syscall.Errno {
+// write executes do, which allocates a part of the file and may fill it. A full disk can change
+// what is there.
+func (f *file) write(offset uint64, size int, fills bool, do func() syscall.Errno) syscall.Errno {
 	d, end := f.node.disk, offset+uint64(size)
 	if errno := d.refuses(space); errno != 0 {
 		var now fuse.AttrOut
@@ -258,6 +282,8 @@ func (f *file) write(offset uint64, size int, do func() syscall.Errno) syscall.E
 	// Not before the write: an fsync in between would forget it.
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.mark(f.node, offset, end)
+	if e := d.edit(f.node); fills {
+		e.mark(offset, end)
+	}
 	return errno
 }

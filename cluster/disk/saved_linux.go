@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
@@ -17,8 +19,12 @@ import (
 // chunkSize is the unit in which the disk notes what was written.
 const chunkSize = 16 << 10
 
-// chunks are the parts of a file that were written since its last fsync, by their number.
-type chunks map[uint64]struct{}
+// edits are the changes of a file's content since its last fsync. A file that only grew has no
+// chunks, so a huge sparse file costs nothing.
+type edits struct {
+	chunks   map[uint64]struct{} // the parts that were written, by their number
+	shortest int64               // the least size that the file was cut to
+}
 
 // change repeats a change of names or attributes in the copy of the disk at root.
 type change func(root string) error
@@ -37,17 +43,19 @@ func (d *Disk) change(needs need, do func() (change, syscall.Errno)) syscall.Err
 	return errno
 }
 
-// mark notes that a part of a file was written.
-func (d *Disk) mark(n *node, from, to uint64) {
-	if from == to {
-		return
-	}
+// edit notes that the content of a file has changed, and returns its edits.
+func (d *Disk) edit(n *node) *edits {
 	ino := n.StableAttr().Ino
 	if d.dirty[ino] == nil {
-		d.dirty[ino] = chunks{}
+		d.dirty[ino] = &edits{chunks: map[uint64]struct{}{}, shortest: math.MaxInt64}
 	}
-	for i := from / chunkSize; i <= (to-1)/chunkSize; i++ {
-		d.dirty[ino][i] = struct{}{}
+	return d.dirty[ino]
+}
+
+// mark notes that a part of the file was written.
+func (e *edits) mark(from, to uint64) {
+	for i := from / chunkSize; from < to && i*chunkSize < to; i++ {
+		e.chunks[i] = struct{}{}
 	}
 }
 
@@ -63,16 +71,18 @@ func (d *Disk) save(n *node, f fusefs.FileHandle) {
 	ino := n.StableAttr().Ino
 	dirty := d.dirty[ino]
 	delete(d.dirty, ino)
-	path := n.where(f)
-	if len(dirty) == 0 || path == "" {
+	if dirty == nil {
 		return
 	}
-	if err := copyChunks(filepath.Join(d.saved, path), filepath.Join(d.live, path), dirty); err != nil {
-		d.broken = errors.Join(d.broken, fmt.Errorf("fsync of %s: %w", path, err))
+	if path := n.where(f); path != "" {
+		if err := dirty.copy(filepath.Join(d.saved, path), filepath.Join(d.live, path)); err != nil {
+			d.broken = errors.Join(d.broken, fmt.Errorf("fsync of %s: %w", path, err))
+		}
 	}
 }
 
-func copyChunks(to, from string, which chunks) error {
+// copy repeats the edits of the file from in the file to.
+func (e *edits) copy(to, from string) (err error) {
 	in, err := os.Open(from)
 	if err != nil {
 		return err
@@ -82,12 +92,21 @@ func copyChunks(to, from string, which chunks) error {
 	if err != nil {
 		return err
 	}
+	if about.Mode()&0o200 == 0 { // a read-only file can still be open for writing
+		if err := os.Chmod(to, 0o600); err != nil {
+			return err
+		}
+		defer func() { err = errors.Join(err, os.Chmod(to, about.Mode())) }()
+	}
 	out, err := os.OpenFile(to, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
+	if e.shortest < about.Size() {
+		err = out.Truncate(e.shortest)
+	}
 	buffer := make([]byte, chunkSize)
-	for i := range which {
+	for i := range e.chunks {
 		n, readErr := in.ReadAt(buffer, int64(i)*chunkSize)
 		if readErr != nil && readErr != io.EOF {
 			err = errors.Join(err, readErr)
@@ -95,7 +114,7 @@ func copyChunks(to, from string, which chunks) error {
 		_, writeErr := out.WriteAt(buffer[:n], int64(i)*chunkSize)
 		err = errors.Join(err, writeErr)
 	}
-	return errors.Join(err, out.Truncate(about.Size()), out.Close())
+	return errors.Join(err, out.Truncate(about.Size()), out.Close(), os.Chtimes(to, time.Time{}, about.ModTime()))
 }
 
 // made is the creation of an empty file, a directory, or a symbolic link if it has a target.
@@ -116,10 +135,10 @@ func made(path string, about fuse.Attr, target string) change {
 	}
 }
 
-// attributed is a change of the owner or the permissions.
+// attributed is a change of the owner, the permissions or the times.
 func attributed(path string, about fuse.Attr) change {
 	return func(root string) error {
-		return own(filepath.Join(root, path), about.Uid, about.Gid, about.Mode)
+		return setAttributes(filepath.Join(root, path), about)
 	}
 }
 
@@ -127,12 +146,19 @@ func removed(path string) change {
 	return func(root string) error { return os.Remove(filepath.Join(root, path)) }
 }
 
-// own sets the owner before the permissions, because it removes some of these.
-func own(path string, uid, gid, mode uint32) error {
-	if err := os.Lchown(path, int(uid), int(gid)); err != nil || mode&syscall.S_IFMT == syscall.S_IFLNK {
+// setAttributes sets the owner before the permissions, because it removes some of these.
+func setAttributes(path string, about fuse.Attr) error {
+	err := os.Lchown(path, int(about.Uid), int(about.Gid))
+	if err == nil && !about.IsSymlink() {
+		err = syscall.Chmod(path, about.Mode&^syscall.S_IFMT)
+	}
+	if err != nil {
 		return err
 	}
-	return syscall.Chmod(path, mode&^syscall.S_IFMT)
+	times := []unix.Timespec{
+		unix.NsecToTimespec(about.AccessTime().UnixNano()), unix.NsecToTimespec(about.ModTime().UnixNano()),
+	}
+	return unix.UtimesNanoAt(unix.AT_FDCWD, path, times, unix.AT_SYMLINK_NOFOLLOW)
 }
 
 // replace makes the directory to an exact copy of from.
@@ -166,22 +192,19 @@ func replace(to, from string) error {
 				err = os.Symlink(target, file)
 			}
 		case info.Mode().IsRegular():
-			err = copyFile(file, path)
+			err = copyFile(file, path, info.Size())
 		default:
 			err = syscall.Mknod(file, about.Mode, int(about.Rdev))
 		}
-		if err == nil {
-			err = own(file, about.Uid, about.Gid, about.Mode)
+		if err != nil {
+			return err
 		}
-		if err == nil {
-			times := []unix.Timespec{unix.Timespec(about.Atim), unix.Timespec(about.Mtim)}
-			err = unix.UtimesNanoAt(unix.AT_FDCWD, file, times, unix.AT_SYMLINK_NOFOLLOW)
-		}
-		return err
+		return setAttributes(file, *fuse.ToAttr(info))
 	})
 }
 
-func copyFile(to, from string) error {
+// copyFile keeps the holes of a sparse file.
+func copyFile(to, from string, size int64) error {
 	in, err := os.Open(from)
 	if err != nil {
 		return err
@@ -191,6 +214,29 @@ func copyFile(to, from string) error {
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(out, in) // the kernel copies it
-	return errors.Join(err, out.Close())
+	return errors.Join(copyData(out, in), out.Truncate(size), out.Close())
+}
+
+func copyData(out, in *os.File) error {
+	for end := int64(0); ; {
+		start, err := in.Seek(end, unix.SEEK_DATA)
+		if errors.Is(err, unix.ENXIO) { // only a hole follows
+			return nil
+		}
+		if err == nil {
+			end, err = in.Seek(start, unix.SEEK_HOLE)
+		}
+		if err == nil {
+			_, err = in.Seek(start, io.SeekStart)
+		}
+		if err == nil {
+			_, err = out.Seek(start, io.SeekStart)
+		}
+		if err == nil {
+			_, err = io.CopyN(out, in, end-start) // the kernel copies it
+		}
+		if err != nil {
+			return err
+		}
+	}
 }
