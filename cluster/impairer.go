@@ -40,7 +40,8 @@ type Load struct {
 // Arrivals are the messages of a Load that arrived over a link, unchanged and in time.
 type Arrivals struct {
 	Messages int `json:"messages"`
-	// How long the fastest and the slowest of them were on their way.
+	// How long the fastest and the slowest of them were on their way. A runtime may leave out the time
+	// on the wire between two machines, which no fault changes.
 	Fastest time.Duration `json:"fastest_ns,omitempty"`
 	Slowest time.Duration `json:"slowest_ns,omitempty"`
 }

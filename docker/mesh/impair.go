@@ -3,6 +3,7 @@ package mesh
 import (
 	"context"
 	"crypto/rand"
+	"maps"
 	"net/netip"
 	"slices"
 	"sync"
@@ -39,31 +40,88 @@ func (m *Mesh) Impair(ctx context.Context, links map[cluster.Link]cluster.Impair
 	if err != nil {
 		return m.errorf("could not impair all links as requested: %w", err)
 	}
+	ordered := maps.Clone(links)
+	m.impaired.Store(&ordered)
 	return nil
 }
 
-// SendLoad implements cluster.Cluster. The agents send each other datagrams.
+// SendLoad implements cluster.Cluster. The agents send each other datagrams. A link has a way on
+// each network that its nodes share, and pods may have one for IPv4 and one for IPv6. The nodes may
+// use any of them, so each way gets the whole load.
 func (m *Mesh) SendLoad(
 	ctx context.Context, links []cluster.Link, load cluster.Load,
 ) (map[cluster.Link]cluster.Arrivals, error) {
-	targets := make(map[*Node][]netip.AddrPort)
+	var rounds []map[cluster.Link]netip.AddrPort // the first way of each link, the second one, ...
 	for _, link := range links {
 		from, to, err := m.ends(link)
 		if err != nil {
 			return nil, err
 		}
-		ways := from.ways(to)
-		targets[from] = append(targets[from], ways[:min(1, len(ways))]...) // each message counts once
+		for i, way := range from.ways(to) {
+			if i == len(rounds) {
+				rounds = append(rounds, make(map[cluster.Link]netip.AddrPort))
+			}
+			rounds[i][link] = way
+		}
+	}
+	tasks := make([]func() error, len(rounds))
+	each := make([]map[cluster.Link]cluster.Arrivals, len(rounds))
+	for i, ways := range rounds {
+		tasks[i] = func() (err error) { each[i], err = m.sendOver(ctx, ways, load); return err }
+	}
+	if err := Together(tasks...); err != nil {
+		return nil, err
+	}
+	impaired := *m.impaired.Load()
+	came := make(map[cluster.Link]cluster.Arrivals)
+	for _, link := range links {
+		for _, arrivals := range each {
+			came[link] = weakerProof(came[link], arrivals[link], impaired[link] != cluster.Impairment{})
+		}
+	}
+	return came, nil
+}
+
+// weakerProof joins the arrivals over two ways of a link. An impaired link is only as bad as its
+// best way, and any other link only as good as its worst one. A way over which nothing arrives is
+// of no use to the nodes, and does not count.
+func weakerProof(a, b cluster.Arrivals, impaired bool) cluster.Arrivals {
+	switch {
+	case a.Messages == 0:
+		return b
+	case b.Messages == 0:
+		return a
+	case impaired:
+		a.Messages, a.Fastest = max(a.Messages, b.Messages), min(a.Fastest, b.Fastest)
+	default:
+		a.Messages, a.Fastest = min(a.Messages, b.Messages), max(a.Fastest, b.Fastest)
+	}
+	a.Slowest = max(a.Slowest, b.Slowest)
+	return a
+}
+
+// largestMessage fits into one packet on every network with IPv6. The firewall would see a larger
+// one as fragments, which it cannot damage.
+const largestMessage = 1232
+
+// sendOver sends the load over one way of each link.
+func (m *Mesh) sendOver(
+	ctx context.Context, ways map[cluster.Link]netip.AddrPort, load cluster.Load,
+) (map[cluster.Link]cluster.Arrivals, error) {
+	links := slices.Collect(maps.Keys(ways))
+	targets := make(map[string][]netip.AddrPort)
+	for link, way := range ways {
+		targets[link.From] = append(targets[link.From], way)
 	}
 	nonce := rand.Text()
 	limit := time.Now().Add(load.Wait)
 	err := nodeset.Each(m.nodes, func(n *Node) error {
-		if len(targets[n]) == 0 {
+		if len(targets[n.Name]) == 0 {
 			return nil
 		}
 		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Send, Probe: &netagent.Probe{
-			Nonce: nonce, From: n.Name, To: targets[n], Tally: true,
-			Rounds: load.Messages, Every: load.Over / time.Duration(load.Messages), Size: load.Size}})
+			Nonce: nonce, From: n.Name, To: targets[n.Name], Tally: true, Size: min(load.Size, largestMessage),
+			Rounds: load.Messages, Every: load.Over / time.Duration(load.Messages)}})
 		return err
 	})
 	if err != nil {

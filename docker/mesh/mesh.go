@@ -30,6 +30,8 @@ type Mesh struct {
 
 	cutting sync.Mutex // held during SetCuts and Impair, so that two calls do not mix
 
+	impaired atomic.Pointer[map[cluster.Link]cluster.Impairment] // as last ordered
+
 	probing sync.Mutex
 	probes  map[string]*probe // by nonce
 }
@@ -49,6 +51,7 @@ func (n *Node) String() string { return n.Name }
 // New returns the mesh of a cluster whose agents do not run yet.
 func New(runtime string, spec cluster.Spec) *Mesh {
 	m := &Mesh{runtime: runtime, spec: spec, probes: make(map[string]*probe)}
+	m.impaired.Store(new(map[cluster.Link]cluster.Impairment))
 	for _, name := range spec.Nodes {
 		m.nodes = append(m.nodes, &Node{Name: name})
 	}

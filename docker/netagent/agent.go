@@ -73,8 +73,6 @@ type arrival struct {
 	From  string `json:"from"`
 	Tally bool   `json:"tally,omitempty"`
 	Fill  string `json:"fill,omitempty"`
-	// Sent is the time of this machine's monotonic clock, which all of its containers share.
-	Sent time.Duration `json:"sent,omitempty"`
 }
 
 // agent is the state of the main loop. Only the goroutine of the loop uses it.

@@ -8,17 +8,25 @@ import (
 const (
 	protocolTCP, protocolUDP = 6, 17
 
-	smallestIP, smallestTCP, smallestUDP = 20, 20, 8
+	smallestIPv4, smallestIPv6, smallestTCP, smallestUDP = 20, 40, 20, 8
 )
 
-// changeBit changes one random bit in the data of an IPv4 packet, and makes the checksum right, so
+// splitIP returns the source and destination of an IPv4 or IPv6 packet, what follows its header,
+// and the protocol of that.
+func splitIP(packet []byte) (addresses, segment []byte, protocol byte) {
+	switch {
+	case len(packet) >= smallestIPv4 && packet[0]>>4 == 4:
+		return packet[12:20], packet[min(len(packet), int(packet[0]&15)*4):], packet[9]
+	case len(packet) >= smallestIPv6 && packet[0]>>4 == 6:
+		return packet[8:40], packet[smallestIPv6:], packet[6]
+	}
+	return nil, nil, 0
+}
+
+// changeBit changes one random bit in the data of an IP packet, and makes the checksum right, so
 // that the receiver accepts it. It returns false if the packet has no data.
 func changeBit(packet []byte) bool {
-	if len(packet) < smallestIP {
-		return false
-	}
-	addresses, protocol := packet[12:20], packet[9]
-	segment := packet[min(len(packet), int(packet[0]&15)*4):]
+	addresses, segment, protocol := splitIP(packet)
 	var data, sum int // where they begin
 	switch {
 	case protocol == protocolTCP && len(segment) >= smallestTCP:

@@ -1,6 +1,7 @@
 package netagent
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"schism/cluster"
 )
@@ -26,7 +29,7 @@ type udpProber struct {
 
 // maxTallies limits how many tallies are kept. A datagram may arrive late, when no request for its
 // tally will follow.
-const maxTallies = 16
+const maxTallies = 64
 
 // ProbePort is the UDP port for probes. It is fixed, so that a network policy can allow it, and
 // above the ports that Linux hands out.
@@ -41,9 +44,38 @@ func listenProbes() (*udpProber, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot listen for probes: %w", err)
 	}
+	if err := stampArrivals(socket); err != nil {
+		return nil, errors.Join(fmt.Errorf("cannot have the kernel note when probes arrive: %w", err), socket.Close())
+	}
 	p := &udpProber{socket: socket, in: make(chan arrival), tallies: make(map[string]map[string]cluster.Arrivals)}
 	go p.receive()
 	return p, nil
+}
+
+// stampArrivals makes the kernel note when a datagram reaches the network interface. That is before
+// the firewall, where a delay holds it. So one clock measures the delay. The sender's clock would
+// not do: on another machine, it has another zero and another rate.
+func stampArrivals(socket *net.UDPConn) error {
+	raw, err := socket.SyscallConn()
+	if err != nil {
+		return err
+	}
+	var failed error
+	err = raw.Control(func(fd uintptr) { failed = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_TIMESTAMP, 1) })
+	return errors.Join(err, failed)
+}
+
+// sinceStamp returns how long ago the kernel stamped a datagram; 0: it has no stamp.
+func sinceStamp(control []byte) time.Duration {
+	messages, err := unix.ParseSocketControlMessage(control)
+	if err != nil || len(messages) == 0 {
+		return 0
+	}
+	var stamp unix.Timeval
+	if _, err := binary.Decode(messages[0].Data, binary.NativeEndian, &stamp); err != nil {
+		return 0
+	}
+	return max(0, time.Since(time.Unix(stamp.Unix())))
 }
 
 func (p *udpProber) port() uint16 {
@@ -54,9 +86,9 @@ func (p *udpProber) arrivals() <-chan arrival { return p.in }
 
 // receive handles datagrams that look like probes, until the socket is closed.
 func (p *udpProber) receive() {
-	buf := make([]byte, 2048)
+	buf, control := make([]byte, 2048), make([]byte, 64)
 	for {
-		n, err := p.socket.Read(buf)
+		n, stamp, _, _, err := p.socket.ReadMsgUDPAddrPort(buf, control)
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
@@ -65,7 +97,7 @@ func (p *udpProber) receive() {
 			continue
 		}
 		if got.Tally {
-			p.count(got)
+			p.count(got, sinceStamp(control[:stamp]))
 		} else {
 			p.in <- got
 		}
@@ -73,9 +105,8 @@ func (p *udpProber) receive() {
 }
 
 // count counts a datagram, unless it was damaged.
-func (p *udpProber) count(a arrival) {
-	took := monotonic() - a.Sent
-	if strings.Trim(a.Fill, filling) != "" || took < 0 {
+func (p *udpProber) count(a arrival, took time.Duration) {
+	if strings.Trim(a.Fill, filling) != "" {
 		return
 	}
 	p.mu.Lock()
@@ -124,9 +155,6 @@ const filling = "x"
 
 func (p Probe) datagram() ([]byte, error) {
 	a := arrival{Nonce: p.Nonce, From: p.From, Tally: p.Tally}
-	if p.Tally {
-		a.Sent = monotonic()
-	}
 	b, err := json.Marshal(a)
 	if missing := p.Size - len(b) - len(`,"fill":""`); err == nil && missing > 0 {
 		a.Fill = strings.Repeat(filling, missing)

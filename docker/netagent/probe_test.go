@@ -70,7 +70,7 @@ func TestProbe_Tally(t *testing.T) {
 		t.Errorf("of a nonce that nobody sent came %v", got)
 	}
 	for i := range 2 * maxTallies { // tallies that are never requested do not accumulate
-		to.count(arrival{Nonce: string(rune('A' + i)), From: "n1"})
+		to.count(arrival{Nonce: string(rune('A' + i)), From: "n1"}, 0)
 	}
 	if len(to.tallies) != maxTallies || to.tally("abc") != nil {
 		t.Errorf("%d tallies are remembered", len(to.tallies))

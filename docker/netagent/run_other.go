@@ -6,10 +6,7 @@ import (
 	"context"
 	"errors"
 	"io"
-	"time"
 )
-
-func monotonic() time.Duration { return 0 }
 
 var errLinux = errors.New("the net agent runs in a Linux container; 'schism run' starts it there")
 
