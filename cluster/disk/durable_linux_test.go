@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -267,6 +268,20 @@ func TestDurable_OpenFile(t *testing.T) {
 		if got, err := os.ReadFile(kept); string(got) != "new" {
 			t.Errorf("%s: got %q, %v", name, got, err)
 		}
+	}
+}
+
+// ext4 gives a new folder the inode of a file that was just removed.
+func TestDurable_ReusedInode(t *testing.T) {
+	d := newDisk(t)
+	const files = 50
+	path := func(i int) string { return filepath.Join(d.Data(), strconv.Itoa(i)) }
+	for i := range files {
+		must(t, os.WriteFile(path(i), []byte("text"), 0o644), os.Remove(path(i)))
+		must(t, os.Mkdir(path(i), 0o755), syncPath(path(i)))
+	}
+	if lost, err := d.Change(cluster.DiskChange{Do: cluster.LosePower}); lost != "nothing" {
+		t.Errorf("lost %q, %v", lost, err)
 	}
 }
 

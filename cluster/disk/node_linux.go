@@ -29,6 +29,16 @@ func (n *node) WrapChild(_ context.Context, child fusefs.InodeEmbedder) fusefs.I
 // within returns the path of a file in this directory, relative to the root of the disk.
 func (n *node) within(name string) string { return filepath.Join(n.Path(nil), name) }
 
+// made returns the creation of child, or nil if there is none. The child may have the inode of a
+// removed file, and must not inherit its edits.
+func (n *node) made(child *fusefs.Inode, name string, about fuse.Attr, target string) change {
+	if child == nil {
+		return nil
+	}
+	delete(n.disk.dirty, child.StableAttr().Ino)
+	return made(n.within(name), about, target)
+}
+
 // Create implements fs.NodeCreater.
 func (n *node) Create(
 	ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut,
@@ -38,7 +48,7 @@ func (n *node) Create(
 		if errno == 0 {
 			f = &file{f.(*fusefs.LoopbackFile), child.Operations().(*node)}
 		}
-		return made(n.within(name), out.Attr, ""), errno
+		return n.made(child, name, out.Attr, ""), errno
 	})
 	return child, f, fuseFlags, errno
 }
@@ -49,7 +59,7 @@ func (n *node) Mkdir(
 ) (child *fusefs.Inode, errno syscall.Errno) {
 	errno = n.disk.change(space, func() (change, syscall.Errno) {
 		child, errno = n.LoopbackNode.Mkdir(ctx, name, mode, out)
-		return made(n.within(name), out.Attr, ""), errno
+		return n.made(child, name, out.Attr, ""), errno
 	})
 	return child, errno
 }
@@ -60,7 +70,7 @@ func (n *node) Mknod(
 ) (child *fusefs.Inode, errno syscall.Errno) {
 	errno = n.disk.change(space, func() (change, syscall.Errno) {
 		child, errno = n.LoopbackNode.Mknod(ctx, name, mode, device, out)
-		return made(n.within(name), out.Attr, ""), errno
+		return n.made(child, name, out.Attr, ""), errno
 	})
 	return child, errno
 }
@@ -71,7 +81,7 @@ func (n *node) Symlink(
 ) (child *fusefs.Inode, errno syscall.Errno) {
 	errno = n.disk.change(space, func() (change, syscall.Errno) {
 		child, errno = n.LoopbackNode.Symlink(ctx, target, name, out)
-		return made(n.within(name), out.Attr, target), errno
+		return n.made(child, name, out.Attr, target), errno
 	})
 	return child, errno
 }
