@@ -61,6 +61,8 @@ const (
 	DeadMan IncidentKind = "dead-man"
 	// Exited: a node exited by itself.
 	Exited IncidentKind = "node-exited"
+	// Disconnected: the connection broke over which schism waited for the exit of a node.
+	Disconnected IncidentKind = "lost-connection"
 )
 
 // State is the state of a node according to the operating system.

@@ -131,6 +131,7 @@ func (c *Cluster) at(name string, do func(*node) error) error {
 // Close implements cluster.Cluster.
 func (c *Cluster) Close(ctx context.Context) error {
 	c.Closing.Store(true)
+	defer c.end()
 	err := nodeset.Each(c.nodes, func(n *node) error { return n.remove(ctx) })
 	if c.spec.Program.Compose != nil && len(c.networks) > 0 { // else the run's name may be another one's
 		err = errors.Join(err, c.removeServices(ctx))
@@ -148,7 +149,6 @@ func (c *Cluster) Close(ctx context.Context) error {
 		return fmt.Errorf("docker: run %s was not removed completely: %w; `schism clean` removes the rest", c.spec.Run,
 			err)
 	}
-	c.end()
 	return nil
 }
 

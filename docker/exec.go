@@ -85,7 +85,7 @@ func (n *node) readOutput(ctx context.Context, stream types.HijackedResponse) (s
 	case err = <-copied:
 		return out.String(), complaints.String(), err
 	case <-node.done:
-		err = fmt.Errorf("the node ended, %s", node.status)
+		err = fmt.Errorf("the node ended, %s", node.exit.Status)
 	case <-ctx.Done():
 		err = ctx.Err()
 	}

@@ -48,8 +48,7 @@ type node struct {
 type life struct {
 	ordered atomic.Bool   // schism ordered its end
 	done    chan struct{} // closed when it has ended and its output is in the log
-	status  string        // how it ended; set before done is closed
-	signal  int           // that ended it; 0: none; set with status
+	exit    cluster.Exit  // set before done is closed
 	logged  int64         // where its output begins in the node's log
 	output  types.HijackedResponse
 	copied  chan error // the end of the output
@@ -111,7 +110,7 @@ func (n *node) attach(ctx context.Context) (*life, error) {
 // begin is called when the container has started.
 func (n *node) begin(l *life) {
 	n.current = l
-	go n.watch(l)
+	go n.watch(l, n.container)
 }
 
 // undoStart makes sure that the container is stopped after a failed start: the engine may have lost
@@ -127,8 +126,8 @@ func (n *node) undoStart(ctx context.Context) error {
 
 // watch waits until a container has exited, and reports this as an incident if schism did not order
 // it.
-func (n *node) watch(l *life) {
-	l.status, l.signal = n.awaitExit()
+func (n *node) watch(l *life, id string) {
+	l.exit = n.awaitExit(id)
 	select {
 	case err := <-l.copied:
 		if err != nil && !errors.Is(err, io.EOF) {
@@ -137,29 +136,33 @@ func (n *node) watch(l *life) {
 	case <-time.After(logTime):
 		n.cluster.spec.Log("%s: its log is incomplete: the engine has more output", n.name)
 	}
+	l.exit.Words = cluster.LastWords(n.log, l.logged, cluster.LogSize(n.log))
 	ordered := l.ordered.Load() || n.cluster.Closing.Load()
 	close(l.done)
 	if !ordered {
-		n.cluster.spec.Report(cluster.Exit{Status: l.status, Signal: l.signal, Words: n.lastWords(l)}.Incident(n.name))
+		n.cluster.spec.Report(l.exit.Incident(n.name))
 	}
 }
 
-func (n *node) awaitExit() (status string, signal int) {
-	exits, errs := n.cluster.runtime.engine.ContainerWait(n.cluster.life, n.container, container.WaitConditionNotRunning)
+func (n *node) awaitExit(id string) cluster.Exit {
+	c := n.cluster
+	exits, errs := c.runtime.engine.ContainerWait(c.life, id, container.WaitConditionNotRunning)
+	var broke error
 	select {
 	case exit := <-exits:
-		if exit.Error != nil {
-			return exit.Error.Message, 0
+		if exit.Error == nil || exit.Error.Message == "" {
+			status := int(exit.StatusCode)
+			return cluster.Exit{Status: fmt.Sprintf("exit status %d", status), Signal: cluster.SignalOf(status)}
 		}
-		return fmt.Sprintf("exit status %d", exit.StatusCode), cluster.SignalOf(int(exit.StatusCode))
-	case err := <-errs:
-		return fmt.Sprintf("exit status unknown, because the engine does not report it: %v", err), 0
+		broke = errors.New(exit.Error.Message)
+	case broke = <-errs:
 	}
-}
-
-// lastWords returns the line of the log that best explains why the node exited, or "".
-func (n *node) lastWords(l *life) string {
-	return cluster.LastWords(n.log, l.logged, cluster.LogSize(n.log))
+	return c.spec.PollExit(c.life, n.name, broke, func(ctx context.Context) bool {
+		ctx, cancel := context.WithTimeout(ctx, answerTime)
+		defer cancel()
+		seen, err := c.runtime.engine.ContainerInspect(ctx, id)
+		return errdefs.IsNotFound(err) || err == nil && !seen.State.Running
+	})
 }
 
 func (n *node) openLog() (err error) {
@@ -172,7 +175,7 @@ func (n *node) awaitReady(ctx context.Context) error {
 	l := n.current
 	err := n.cluster.spec.Program.AwaitReady(ctx, n.cluster, n.name, l.done)
 	if l.over() {
-		err = fmt.Errorf("it exited during startup: %s", l.status)
+		err = fmt.Errorf("it exited during startup: %s", l.exit.Status)
 	}
 	if err != nil {
 		return fmt.Errorf("%w; the last lines of its log:%s", err,
