@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -61,7 +62,49 @@ func (a *API) client() (*http.Client, http.Header, error) {
 		return nil, nil, errors.New("the cluster gives no certificate of its API server")
 	}
 	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: trusted}, DisableKeepAlives: true}
-	return &http.Client{Transport: transport}, http.Header{"Authorization": {"Bearer " + token}}, nil
+	return &http.Client{Transport: patient{transport}}, http.Header{"Authorization": {"Bearer " + token}}, nil
+}
+
+// patient repeats a request that a busy API server has turned away with the status 429. Such a
+// request had no effect.
+type patient struct{ http.RoundTripper }
+
+const mostRetries = 10
+
+func (p patient) RoundTrip(request *http.Request) (*http.Response, error) {
+	for retries := 0; ; retries++ {
+		answer, err := p.RoundTripper.RoundTrip(request)
+		if err != nil || answer.StatusCode != http.StatusTooManyRequests || retries == mostRetries {
+			return answer, err
+		}
+		seconds, err := strconv.Atoi(answer.Header.Get("Retry-After"))
+		if err != nil {
+			seconds = 1
+		}
+		wait := time.Duration(seconds) * time.Second
+		if limit, has := request.Context().Deadline(); has && time.Until(limit) < wait {
+			return answer, nil
+		}
+		answer.Body.Close()
+		if !sleep(request.Context(), wait) {
+			return nil, request.Context().Err()
+		}
+		if request = request.Clone(request.Context()); request.GetBody != nil {
+			if request.Body, err = request.GetBody(); err != nil {
+				return nil, err
+			}
+		}
+	}
+}
+
+// sleep returns false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // refusal is an answer of the API server that says no.
