@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,6 +32,8 @@ type Cluster struct {
 
 	making sync.Mutex
 	made   []string // names of the pods that schism created and did not remove yet
+
+	heard sync.Map // the links over which a probe has come
 }
 
 func newCluster(r *Runtime, spec cluster.Spec) *Cluster {
@@ -72,6 +75,9 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	}
 	c.spec.Log("%d pods on %d machines, with their agents after %v", len(c.nodes), len(c.agents),
 		time.Since(began).Round(time.Millisecond))
+	if err := c.checkProbes(ctx, cluster.AllLinks(c.Nodes())); err != nil {
+		c.spec.Log("! %v", err) // faults of processes and clocks still work
+	}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	err = nodeset.Each(c.nodes, func(n *node) error {
@@ -109,7 +115,7 @@ func (c *Cluster) startAgents(ctx context.Context) error {
 				_, err = c.awaitPod(ctx, c.runtime.Namespace, name)
 			}
 			if err == nil {
-				err = c.send(ctx, name, c.runtime.Binary, Program)
+				err = c.sendSchism(ctx, name)
 			}
 			if binary := c.spec.Program.Binary; err == nil && binary != "" && binary != c.runtime.Binary {
 				err = c.send(ctx, name, binary, c.atAgents())
@@ -128,6 +134,7 @@ func (c *Cluster) startAgents(ctx context.Context) error {
 
 // create makes a pod in the namespace of schism, and remembers it for Close.
 func (c *Cluster) create(ctx context.Context, pod object) error {
+	pullWith(pod, strings.Fields(c.runtime.PullSecrets))
 	for began := time.Now(); ; {
 		err := c.runtime.API.call(ctx, "POST", podsPath(c.runtime.Namespace), pod, nil)
 		if !errors.As(err, new(refusal)) { // else the pod was not created
@@ -139,9 +146,7 @@ func (c *Cluster) create(ctx context.Context, pod object) error {
 		if !isRefusal(err, http.StatusConflict) || time.Since(began) > removalTime {
 			return err
 		}
-		select { // a pod of this name is just being removed
-		case <-time.After(podPoll):
-		case <-ctx.Done():
+		if !sleep(ctx, podPoll) { // a pod of this name is just being removed
 			return err
 		}
 	}
@@ -168,10 +173,7 @@ func (c *Cluster) awaitPod(ctx context.Context, namespace, name string) (*pod, e
 			return &seen, nil
 		}
 		if err == nil {
-			missing = seen.missing()
-		}
-		if err == nil && !c.spec.Program.Running {
-			err = seen.cannotStart()
+			missing, err = seen.missing(), seen.cannotStart()
 		}
 		if isRefusal(err, http.StatusNotFound) { // a StatefulSet creates its pods one by one
 			missing, err = "it does not exist", nil
@@ -179,22 +181,21 @@ func (c *Cluster) awaitPod(ctx context.Context, namespace, name string) (*pod, e
 		if err != nil && ctx.Err() == nil {
 			return nil, err
 		}
-		select {
-		case <-time.After(podPoll):
-		case <-ctx.Done():
+		if !sleep(ctx, podPoll) {
 			return nil, fmt.Errorf("pod %s does not run: %s: %w", name, missing, ctx.Err())
 		}
 	}
 }
 
-// send copies a program from this machine into a pod of schism.
+// send copies a program from this machine into an agent pod.
 func (c *Cluster) send(ctx context.Context, pod, from, to string) error {
 	program, err := os.Open(from)
 	if err != nil {
 		return err
 	}
 	defer program.Close()
-	if _, err := c.run(ctx, c.runtime.Namespace, pod, "", program, []string{"sh", "-c", Receive, to}); err != nil {
+	_, err = c.run(ctx, c.runtime.Namespace, pod, roleAgent, program, []string{"sh", "-c", Receive, to})
+	if err != nil {
 		return fmt.Errorf("cannot send %s to pod %s: %w", from, pod, err)
 	}
 	return nil
@@ -265,17 +266,6 @@ func (c *Cluster) State(ctx context.Context, name string) (state cluster.State, 
 	return state, err
 }
 
-// Probe implements cluster.Cluster.
-func (c *Cluster) Probe(ctx context.Context, links []cluster.Link, wait time.Duration) (map[cluster.Link]bool, error) {
-	for _, n := range c.nodes {
-		touches := func(l cluster.Link) bool { return l.From == n.Name || l.To == n.Name }
-		if n.replaced.Load() && slices.ContainsFunc(links, touches) {
-			return nil, fmt.Errorf("kubernetes: %s: %w", n.Name, errReplaced)
-		}
-	}
-	return c.Mesh.Probe(ctx, links, wait)
-}
-
 // View implements cluster.Cluster.
 func (c *Cluster) View(name string) (cluster.View, error) {
 	n, err := c.node(name)
@@ -295,10 +285,13 @@ func (c *Cluster) Hint(name string) string {
 }
 
 // Close implements cluster.Cluster.
-func (c *Cluster) Close(ctx context.Context) error {
+func (c *Cluster) Close(ctx context.Context) (err error) {
 	c.Closing.Store(true)
 	c.end()
-	err := nodeset.Each(c.nodes, func(n *node) error { return n.end(ctx) })
+	_ = nodeset.Each(c.nodes, func(n *node) error {
+		n.end(ctx)
+		return nil
+	})
 	c.making.Lock()
 	defer c.making.Unlock()
 	c.made = slices.DeleteFunc(c.made, func(name string) bool {

@@ -83,7 +83,8 @@ func (c *Cluster) killInAgentPod(t *testing.T, n *node, args string) {
 		*"/schism pod $0"*) grep -q "$1" $p/cgroup && kill -9 ${p#/proc/} ;;
 		esac
 	done 2>/dev/null; true`
-	_, err := c.run(t.Context(), c.namespace, agent, "", nil, []string{"sh", "-c", script, args, seen.Metadata.UID})
+	_, err := c.run(t.Context(), c.namespace, agent, roleAgent, nil,
+		[]string{"sh", "-c", script, args, seen.Metadata.UID})
 	if err != nil {
 		t.Log(err) // the guard takes the whole container with it
 	}

@@ -29,16 +29,14 @@ type stream struct {
 	end  context.CancelFunc
 }
 
-// exec starts a command in a container of a pod; "": its only container.
+// exec starts a command in a container of a pod.
 func (a *API) exec(ctx context.Context, namespace, pod, container string, command []string) (*stream, error) {
 	client, header, err := a.client()
 	if err != nil {
 		return nil, err
 	}
-	query := url.Values{"command": command, "stdin": {"true"}, "stdout": {"true"}, "stderr": {"true"}}
-	if container != "" {
-		query.Set("container", container)
-	}
+	query := url.Values{"container": {container}, "command": command, "stdin": {"true"}, "stdout": {"true"},
+		"stderr": {"true"}}
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
 	conn, answer, err := websocket.Dial(ctx, a.Server+podPath(namespace, pod)+"/exec?"+query.Encode(),

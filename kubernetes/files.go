@@ -59,7 +59,8 @@ func (c *Cluster) whileStopped(name string, do func(*node) error) error {
 // onFile runs a script with a file of the data folder of a stopped node.
 func (c *Cluster) onFile(ctx context.Context, name string, in io.Reader, script, file string) (out string, err error) {
 	err = c.whileStopped(name, func(n *node) error {
-		out, err = c.run(ctx, c.namespace, n.pod, "", in, []string{"sh", "-c", script, path.Join(c.data(), path.Base(file))})
+		out, err = c.run(ctx, c.namespace, n.pod, n.container, in,
+			[]string{"sh", "-c", script, path.Join(c.data(), path.Base(file))})
 		return err
 	})
 	return out, err

@@ -20,7 +20,8 @@ import (
 // again. If schism did, its agent stops the new processes at once, until the node is to start.
 type foundProgram struct {
 	*node
-	restarts atomic.Int64 // of all containers of the pod, that schism ordered or has reported
+	database container                // the one that serves the clients
+	restarts map[string]*atomic.Int64 // of each container, that schism ordered or has reported
 }
 
 // begin prepares for a program that reaches the other nodes through Services.
@@ -45,7 +46,9 @@ func (p *foundProgram) kill(ctx context.Context) error {
 	if state, err := p.State(ctx); err != nil || state == cluster.Stopped {
 		return err
 	}
-	p.restarts.Add(int64(len(p.containers)))
+	for _, count := range p.restarts {
+		count.Add(1)
+	}
 	if _, err := p.Agent.Ask(ctx, netagent.Request{Do: netagent.Kill, Hold: true}); err != nil {
 		return fmt.Errorf("cannot kill it: %w", err)
 	}
@@ -85,12 +88,7 @@ const watchEvery = time.Second
 // watch reports restarts that schism did not order, and the end of the pod.
 func (p *foundProgram) watch(ctx context.Context) {
 	c := p.cluster
-	for {
-		select {
-		case <-time.After(watchEvery):
-		case <-ctx.Done():
-			return
-		}
+	for sleep(ctx, watchEvery) {
 		var seen pod
 		err := c.runtime.API.call(ctx, "GET", podPath(c.namespace, p.pod), nil, &seen)
 		if isRefusal(err, http.StatusNotFound) || err == nil && (seen.Metadata.UID != p.uid ||
@@ -109,45 +107,67 @@ func (p *foundProgram) watch(ctx context.Context) {
 	}
 }
 
+// compare reports the restarts that are new. Only the database's own container can be a crashed
+// node.
 func (p *foundProgram) compare(seen *pod) {
-	known, now := p.restarts.Load(), seen.restarts()
-	if now <= known {
-		return
-	}
-	p.restarts.Add(now - known)
-	exit := cluster.Exit{Status: "exit status unknown"}
-	for _, c := range seen.Status.ContainerStatuses {
-		if t := c.LastState.Terminated; t != nil {
-			exit.Status = fmt.Sprintf("exit status %d, %s; the kubelet restarted it (it does so after a failed liveness "+
-				"probe, too)", t.ExitCode, t.Reason)
-			exit.Signal = cluster.SignalOf(t.ExitCode)
+	for name, count := range p.restarts {
+		status := seen.status(name)
+		more := int64(status.RestartCount) - count.Load()
+		if more <= 0 {
+			continue
 		}
+		count.Add(more)
+		exit := p.exitOf(status.LastState.Terminated)
+		switch name {
+		case p.database.Name:
+		case p.container: // the port may belong to a proxy in front of the database
+			exit.Excuse = "it was the container " + name + ", which does not declare the port for clients"
+		default:
+			p.cluster.spec.Log("%s: the kubelet restarted its side-car %s after %s", p.Name, name, exit.Status)
+			continue
+		}
+		p.cluster.spec.Report(exit.Incident(p.Name))
 	}
-	exit.Words = cluster.LastWords(p.log, 0, cluster.LogSize(p.log))
-	p.cluster.spec.Report(exit.Incident(p.Name))
+}
+
+// exitOf describes the end of a container. After a failed probe the kubelet sends SIGTERM first, so
+// the program chooses its exit status, and the pod does not show who ended it.
+func (p *foundProgram) exitOf(t *termination) cluster.Exit {
+	exit := cluster.Exit{Status: "exit status unknown", Words: cluster.LastWords(p.log, 0, cluster.LogSize(p.log))}
+	if t != nil {
+		exit.Status, exit.Signal = fmt.Sprintf("exit status %d, %s", t.ExitCode, t.Reason), cluster.SignalOf(t.ExitCode)
+	}
+	switch {
+	case t != nil && t.Reason == "OOMKilled":
+		exit.Excuse = "its container had run out of memory"
+	case t == nil || t.Reason != "Completed" && t.Reason != "Error":
+		exit.Excuse = "the kubelet did not see the program exit"
+	case p.database.LivenessProbe != nil:
+		exit.Excuse = "the kubelet may have ended it after a failed liveness probe"
+	case p.database.StartupProbe != nil:
+		exit.Excuse = "the kubelet may have ended it after a failed startup probe"
+	}
+	return exit
 }
 
 // follow copies the log of the pod from now on. It begins again after each restart.
 func (p *foundProgram) follow(ctx context.Context) {
 	c := p.cluster
-	path := podPath(c.namespace, p.pod) + "/log?follow=true&container=" + p.container
+	path := podPath(c.namespace, p.pod) + "/log?follow=true&container=" + p.database.Name
 	for since := "&tailLines=0"; ctx.Err() == nil; since = "&sinceSeconds=2" {
 		log, err := c.runtime.API.open(ctx, "GET", path+since, nil)
 		if err == nil {
 			_, _ = io.Copy(p.log, log)
 			log.Close()
 		}
-		select {
-		case <-time.After(podPoll):
-		case <-ctx.Done():
-		}
+		sleep(ctx, podPoll)
 	}
 }
 
 // find reads the pod that has the name of the node.
 func (n *node) find(ctx context.Context) error {
 	c := n.cluster
-	p := &foundProgram{node: n}
+	p := &foundProgram{node: n, restarts: make(map[string]*atomic.Int64)}
 	n.pod, n.program = n.Name, p
 	seen, err := c.awaitPod(ctx, c.namespace, n.pod)
 	if err != nil {
@@ -157,8 +177,16 @@ func (n *node) find(ctx context.Context) error {
 		return errors.New("its pod has hostNetwork, so a cut would strike everything on its machine: " +
 			"test a copy of the database without hostNetwork")
 	}
-	n.containers, n.container = seen.containers(), seen.Spec.Containers[0].Name
-	p.restarts.Store(seen.restarts())
+	n.containers, n.container, p.database = seen.containers(), seen.usual().Name, seen.usual()
+	for _, port := range c.spec.Program.Ports {
+		if port.Name == cluster.ClientPort {
+			p.database = seen.serving(port.Number)
+		}
+	}
+	for _, status := range seen.Status.ContainerStatuses {
+		p.restarts[status.Name] = new(atomic.Int64)
+		p.restarts[status.Name].Store(int64(status.RestartCount))
+	}
 	if err := n.learn(seen); err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func pausedPod(t *testing.T, failures int) (c *Cluster, expect func(text string)
 		for limit := time.After(2 * time.Minute); ; {
 			select {
 			case i := <-incidents:
-				if t.Log(i.What); strings.Contains(i.What, text) {
+				if t.Log(i.What); strings.Contains(i.What+i.Exit.Excuse, text) {
 					return
 				}
 			case <-limit:

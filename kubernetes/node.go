@@ -22,7 +22,7 @@ type node struct {
 	*mesh.Node
 	cluster    *Cluster
 	pod        string // its name
-	container  string // in which commands run; "": the only one
+	container  string // in which commands run
 	uid        string
 	machine    string
 	containers []string               // ids of those that belong to the node
@@ -56,7 +56,7 @@ func (n *node) openLog() (err error) {
 // startAgent runs the net agent of the node in the agent pod of its machine.
 func (n *node) startAgent(ctx context.Context) error {
 	r, pod := n.cluster.runtime, n.cluster.agents[n.machine]
-	s, err := r.API.exec(ctx, r.Namespace, pod, "",
+	s, err := r.API.exec(ctx, r.Namespace, pod, roleAgent,
 		append([]string{Program, "pod", "agent", n.uid, recordsFolder}, n.containers...))
 	if err != nil {
 		return fmt.Errorf("its net agent did not start: %w", err)
@@ -155,15 +155,14 @@ func (n *node) awaitReady(ctx context.Context) error {
 }
 
 // end ends a program of schism, and all faults.
-func (n *node) end(ctx context.Context) (err error) {
+func (n *node) end(ctx context.Context) {
 	if n.Agent != nil {
 		if _, own := n.program.(*ownProgram); own {
-			err = n.kill(ctx)
+			_ = n.kill(ctx) // without its agent, it ends with its pod
 		}
 		n.Agent.Close()
 	}
 	if n.log != nil {
 		n.log.Close()
 	}
-	return err
 }

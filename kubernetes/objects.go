@@ -1,7 +1,11 @@
 package kubernetes
 
 import (
+	"encoding/json"
 	"fmt"
+	"regexp"
+	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,13 +18,14 @@ type object map[string]any
 // pod is what schism reads of a pod.
 type pod struct {
 	Metadata struct {
-		Name, UID         string
-		DeletionTimestamp string
+		Name, UID           string
+		DeletionTimestamp   string
+		Labels, Annotations map[string]string
 	}
 	Spec struct {
 		NodeName    string
 		HostNetwork bool
-		Containers  []struct{ Name, Image string }
+		Containers  []container
 	}
 	Status struct {
 		Phase, PodIP, Message string
@@ -28,6 +33,12 @@ type pod struct {
 		Conditions            []struct{ Type, Status, Reason, Message string }
 		ContainerStatuses     []containerStatus
 	}
+}
+
+type container struct {
+	Name                        string
+	Ports                       []struct{ ContainerPort int }
+	LivenessProbe, StartupProbe *struct{}
 }
 
 type containerStatus struct {
@@ -75,41 +86,92 @@ func (p *pod) missing() string {
 	return strings.TrimSpace(p.Status.Phase + " " + p.Status.Message)
 }
 
-// cannotStart returns why the engine could not start a container, such as a missing program.
+// denied matches the answer of a registry that wants a login.
+var denied = regexp.MustCompile(`(?i)denied|forbidden|authori[sz]|authenticat|credentials`)
+
+// cannotStart returns why it is useless to wait for a pod of schism. It returns nil for other pods.
 func (p *pod) cannotStart() error {
-	for _, c := range p.Status.ContainerStatuses {
-		if t := c.LastState.Terminated; t != nil && t.Reason == "StartError" {
-			return fmt.Errorf("pod %s cannot start; for an image without a shell, write manifests: %s", p.Metadata.Name,
-				t.Message)
+	role := p.Metadata.Labels[labelRole]
+	if role == "" {
+		return nil
+	}
+	c := p.status(role)
+	if w := c.State.Waiting; w != nil && strings.Contains(w.Reason, "Pull") && denied.MatchString(w.Message) {
+		return fmt.Errorf("pod %s cannot pull its image; for a private one, name a secret in "+
+			"cluster.kubernetes.pull-secrets: %s", p.Metadata.Name, w.Message)
+	}
+	if t := c.LastState.Terminated; t != nil && t.Reason == "StartError" {
+		advice := "name an image with a shell in cluster.kubernetes.image"
+		if role == roleNode {
+			advice = "for an image without a shell, write manifests"
 		}
+		return fmt.Errorf("pod %s cannot start; %s: %s", p.Metadata.Name, advice, t.Message)
 	}
 	return nil
 }
 
-// containers are the ids of the pod's containers, without the name of the engine before them.
+// Starting reads a pod of schism in JSON that is not ready. It returns what the pod waits for, or
+// an error if it will never start.
+func Starting(text []byte) (missing string, err error) {
+	var p pod
+	if err := json.Unmarshal(text, &p); err != nil {
+		return "", err
+	}
+	return p.missing(), p.cannotStart()
+}
+
+// status is that of the container with this name. A cluster may add side-cars to any pod.
+func (p *pod) status(name string) containerStatus {
+	for _, c := range p.Status.ContainerStatuses {
+		if c.Name == name {
+			return c
+		}
+	}
+	return containerStatus{}
+}
+
+// id is that of the container, without the name of the engine before it.
+func (c containerStatus) id() string {
+	_, id, _ := strings.Cut(c.ContainerID, "://")
+	return id
+}
+
+// containers are the ids of the pod's containers.
 func (p *pod) containers() (ids []string) {
 	for _, c := range p.Status.ContainerStatuses {
-		_, id, _ := strings.Cut(c.ContainerID, "://")
-		if id != "" {
+		if id := c.id(); id != "" {
 			ids = append(ids, id)
 		}
 	}
 	return ids
 }
 
-// restarts is how often containers of the pod were started again.
-func (p *pod) restarts() (sum int64) {
-	for _, c := range p.Status.ContainerStatuses {
-		sum += int64(c.RestartCount)
+// usual is the container in which kubectl runs commands.
+func (p *pod) usual() container {
+	named := func(c container) bool {
+		return c.Name == p.Metadata.Annotations["kubectl.kubernetes.io/default-container"]
 	}
-	return sum
+	return p.Spec.Containers[max(0, slices.IndexFunc(p.Spec.Containers, named))]
+}
+
+// serving is the container that declares a port, or else the usual one.
+func (p *pod) serving(port int) container {
+	for _, c := range p.Spec.Containers {
+		if slices.Contains(c.Ports, struct{ ContainerPort int }{port}) {
+			return c
+		}
+	}
+	return p.usual()
 }
 
 // Labels of everything that schism creates.
 const (
 	LabelRun  = "schism/run"
-	labelRole = "schism/role" // node, agent or run
+	labelRole = "schism/role"
 )
+
+// The roles of schism's pods. Each is also the name of the pod's container.
+const roleNode, roleAgent, roleRun = "node", "agent", RunPod
 
 // folder has schism itself in the pods of schism, and the program of a node.
 const folder = "/schism"
@@ -134,6 +196,15 @@ func newPod(name, run, role, image string, container, spec object) object {
 		"metadata": object{"name": name, "labels": object{LabelRun: run, labelRole: role}}, "spec": whole}
 }
 
+// pullWith gives a pod the secrets for its image.
+func pullWith(pod object, secrets []string) {
+	var all []object
+	for _, name := range secrets {
+		all = append(all, object{"name": name})
+	}
+	pod["spec"].(object)["imagePullSecrets"] = all
+}
+
 func mounts(data string) []object {
 	return []object{{"name": "schism", "mountPath": folder}, {"name": "data", "mountPath": data}}
 }
@@ -142,20 +213,22 @@ func mounts(data string) []object {
 // its first process, so it can be killed and started without the kubelet.
 func nodePod(name, run, node, image, data string) object {
 	container := object{"command": []string{"sleep", fmt.Sprint(1 << 30)}, "volumeMounts": mounts(data)}
-	return newPod(name, run, "node", image, container, object{
+	return newPod(name, run, roleNode, image, container, object{
 		"hostname":              node,
 		"securityContext":       object{}, // the image keeps its user: PostgreSQL refuses to run as root
 		"shareProcessNamespace": true,     // unlike sleep, the pod's own first process reaps the orphans of a kill
+		// The binaries of the run were made for its own architecture.
+		"nodeSelector": object{LabelArchitecture: runtime.GOARCH},
 		// The nodes of a run are on different machines if possible.
 		"affinity": object{"podAntiAffinity": object{"preferredDuringSchedulingIgnoredDuringExecution": []object{{
 			"weight": 100, "podAffinityTerm": object{"topologyKey": "kubernetes.io/hostname",
-				"labelSelector": object{"matchLabels": object{LabelRun: run, labelRole: "node"}}}}}}},
+				"labelSelector": object{"matchLabels": object{LabelRun: run, labelRole: roleNode}}}}}}},
 	})
 }
 
 // agentPod serves all nodes on a machine.
 func agentPod(name, run, image, machine string) object {
-	return newPod(name, run, "agent", image, object{
+	return newPod(name, run, roleAgent, image, object{
 		"command":         []string{"sh", "-c", waitFor, folder + "/schism", "pod", "guard", recordsFolder},
 		"securityContext": object{"privileged": true},
 		"volumeMounts":    mounts(netagent.DiskFolder),

@@ -28,7 +28,6 @@ type ownProgram struct {
 type life struct {
 	ordered atomic.Bool   // schism ordered its end
 	done    chan struct{} // closed when it has ended and its output is in the log
-	exit    cluster.Exit  // set before done is closed
 	logged  int64         // where its output begins in the node's log
 }
 
@@ -87,7 +86,7 @@ func (p *ownProgram) prepare(ctx context.Context) error {
 		if !path.IsAbs(name) {
 			name = path.Join(c.data(), name)
 		}
-		_, err := c.run(ctx, c.namespace, p.pod, "", strings.NewReader(content),
+		_, err := c.run(ctx, c.namespace, p.pod, p.container, strings.NewReader(content),
 			[]string{"sh", "-c", `mkdir -p "$1" && cat >"$0"`, name, path.Dir(name)})
 		if err != nil {
 			return fmt.Errorf("cannot place the file %s: %w", name, err)
@@ -127,7 +126,7 @@ func (p *ownProgram) start(ctx context.Context) error {
 		return errors.New("cannot start it: it is already running")
 	}
 	c := p.cluster
-	s, err := c.runtime.API.exec(ctx, c.namespace, p.pod, "", p.command(p.setup.Args))
+	s, err := c.runtime.API.exec(ctx, c.namespace, p.pod, p.container, p.command(p.setup.Args))
 	if err != nil {
 		return fmt.Errorf("cannot start it: %w", err)
 	}
@@ -148,16 +147,20 @@ func (p *ownProgram) watch(l *life, s *stream) {
 	defer s.Close()
 	err := s.copy(p.log, p.log)
 	status := exitError(0)
+	var exit cluster.Exit
 	if err == nil || errors.As(err, &status) {
-		l.exit = cluster.Exit{Status: status.Error(), Signal: cluster.SignalOf(int(status))}
+		exit = cluster.Exit{Status: status.Error(), Signal: cluster.SignalOf(int(status))}
 	} else {
-		l.exit = cluster.Exit{Status: fmt.Sprintf("exit status unknown: %v", err)}
+		exit = p.cluster.spec.PollExit(p.cluster.life, p.Name, err, func(ctx context.Context) bool {
+			state, err := p.State(ctx)
+			return err == nil && state == cluster.Stopped
+		})
 	}
-	l.exit.Words = cluster.LastWords(p.log, l.logged, cluster.LogSize(p.log))
+	exit.Words = cluster.LastWords(p.log, l.logged, cluster.LogSize(p.log))
 	ordered := l.ordered.Load() || p.cluster.Closing.Load()
 	close(l.done)
 	if !ordered {
-		p.cluster.spec.Report(l.exit.Incident(p.Name))
+		p.cluster.spec.Report(exit.Incident(p.Name))
 	}
 }
 
@@ -188,7 +191,7 @@ func (p *ownProgram) kill(ctx context.Context) error {
 func (n *node) create(ctx context.Context) error {
 	c := n.cluster
 	program := &ownProgram{node: n}
-	n.pod, n.program = c.spec.Run+"-"+n.Name, program
+	n.pod, n.container, n.program = c.spec.Run+"-"+n.Name, roleNode, program
 	image := cmp.Or(c.spec.Program.Image, c.runtime.Image)
 	if err := c.create(ctx, nodePod(n.pod, c.spec.Run, n.Name, image, c.data())); err != nil {
 		return err
@@ -197,10 +200,6 @@ func (n *node) create(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, status := range seen.Status.ContainerStatuses { // the cluster may have added side-cars
-		if status.Name == "node" {
-			_, program.id, _ = strings.Cut(status.ContainerID, "://")
-		}
-	}
+	program.id = seen.status(roleNode).id()
 	return n.learn(seen)
 }

@@ -2,6 +2,7 @@ package kubernetes
 
 import (
 	"archive/tar"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path"
 	"strconv"
 	"strings"
 	"syscall"
@@ -26,6 +28,10 @@ type Place struct {
 	Pods      []string `yaml:"pods,omitempty,flow"`
 	Namespace string   `yaml:"namespace,omitempty"`
 	Manifests []string `yaml:"manifests,omitempty,flow"`
+	// PullSecrets are for private images, each as NAMESPACE/NAME. The run gets a copy of them.
+	PullSecrets []string `yaml:"pull-secrets,omitempty,flow"`
+	// Architecture is what the run's pod prefers, such as arm64. Nodes that schism starts follow it.
+	Architecture string `yaml:"architecture,omitempty"`
 }
 
 // usualImage has the programs that Options.Image needs.
@@ -56,6 +62,8 @@ type Order struct {
 	Args     []string // of schism run
 	Env      []string
 	Path     []string // the folders of the programs that were sent
+	// Architectures are those of the machines of Place.Pods, if they are known.
+	Architectures []string
 }
 
 // Namespace is the namespace of a run. Its agents need privileges.
@@ -65,6 +73,8 @@ func Namespace(name, run string) any {
 }
 
 // RunObjects are the pod of a run, and what it may do. The namespace of this uid owns everything.
+// The role in place.Namespace has no binding yet: the run begins when it gets one, and deletes the
+// role at its end.
 func RunObjects(namespace, run, uid string, place Place) any {
 	about := func(name string, in string) object {
 		o := object{"name": name, "labels": object{LabelRun: run}}
@@ -75,7 +85,6 @@ func RunObjects(namespace, run, uid string, place Place) any {
 		}
 		return o
 	}
-	const rbac = "rbac.authorization.k8s.io"
 	rule := func(group, resource, name string, verbs ...string) object {
 		o := object{"apiGroups": []string{group}, "resources": []string{resource}, "verbs": verbs}
 		if name != "" {
@@ -85,36 +94,42 @@ func RunObjects(namespace, run, uid string, place Place) any {
 	}
 	account := []object{{"kind": "ServiceAccount", "name": RunPod, "namespace": namespace}}
 	bound := func(kind, name string) object { return object{"apiGroup": rbac, "kind": kind, "name": name} }
-	image := place.Image
-	if image == "" {
-		image = usualImage
+	image := cmp.Or(place.Image, usualImage)
+	var secrets []string
+	for _, secret := range place.PullSecrets {
+		secrets = append(secrets, path.Base(secret))
 	}
-	pod := newPod(RunPod, run, "run", image, object{
+	pod := newPod(RunPod, run, roleRun, image, object{
 		"command": []string{"sh", "-c", waitFor, Program, "pod", "run"},
-		"env":     []object{{"name": envImage, "value": image}, {"name": envPods, "value": place.Namespace}},
+		"env": []object{{"name": envImage, "value": image}, {"name": envPods, "value": place.Namespace},
+			{"name": envPullSecrets, "value": strings.Join(secrets, " ")}},
 	}, object{"serviceAccountName": RunPod, "automountServiceAccountToken": true,
-		"terminationGracePeriodSeconds": int(tidyTime.Seconds())})
+		"affinity":                      preferring(cmp.Or(place.Architecture, withWallClocks)),
+		"terminationGracePeriodSeconds": int((tidyTime + revokeTime).Seconds())})
+	pullWith(pod, secrets)
 	pod["metadata"].(object)["namespace"] = namespace
 	reading := []object{rule("", "pods", "", "get", "list", "watch"), rule("", "pods/log", "", "get"),
 		rule("", "pods/exec", "", "get", "create")}
+	// In the end, the pod removes its namespace, and before that its role in another one. A right that
+	// came from that role would end with it, and a refusal would look like success.
+	removing := []object{rule("", "namespaces", namespace, "delete")}
+	if place.Namespace != "" {
+		removing = append(removing, rule(rbac, "roles", namespace, "delete"))
+	}
 	items := []object{
 		{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": about(RunPod, namespace)},
 		{"apiVersion": rbac + "/v1", "kind": "Role", "metadata": about(RunPod, namespace), "rules": append(reading,
 			rule("", "pods", "", "create", "delete"))},
 		{"apiVersion": rbac + "/v1", "kind": "RoleBinding", "metadata": about(RunPod, namespace), "subjects": account,
 			"roleRef": bound("Role", RunPod)},
-		// In the end, the pod removes its namespace.
-		{"apiVersion": rbac + "/v1", "kind": "ClusterRole", "metadata": about(namespace, ""), "rules": []object{
-			rule("", "namespaces", namespace, "delete")}},
+		{"apiVersion": rbac + "/v1", "kind": "ClusterRole", "metadata": about(namespace, ""), "rules": removing},
 		{"apiVersion": rbac + "/v1", "kind": "ClusterRoleBinding", "metadata": about(namespace, ""), "subjects": account,
 			"roleRef": bound("ClusterRole", namespace)},
 	}
 	if place.Namespace != "" {
 		in := about(namespace, "")
 		in["namespace"] = place.Namespace
-		items = append(items, object{"apiVersion": rbac + "/v1", "kind": "Role", "metadata": in, "rules": reading},
-			object{"apiVersion": rbac + "/v1", "kind": "RoleBinding", "metadata": in, "subjects": account,
-				"roleRef": bound("Role", namespace)})
+		items = append(items, object{"apiVersion": rbac + "/v1", "kind": "Role", "metadata": in, "rules": reading})
 	}
 	return object{"apiVersion": "v1", "kind": "List", "items": append(items, pod)}
 }
@@ -122,11 +137,20 @@ func RunObjects(namespace, run, uid string, place Place) any {
 // keptFor is how long the pod keeps the directory of a run that is over.
 const keptFor = 24 * time.Hour
 
-// RunInPod is the first process of a run's pod. It carries out the order, keeps the directory of
-// the run, and finally removes the namespace.
+// RunInPod is the first process of a run's pod. It carries out the order, gives up its rights to
+// the pods of others, keeps the directory of the run, and finally removes the namespace.
 func RunInPod(ctx context.Context, stderr io.Writer) error {
-	if err := carryOut(ctx, stderr); err != nil {
+	api, namespace, err := ownAPI()
+	if err != nil {
+		return err
+	}
+	rights := grant{api: api, namespace: os.Getenv(envPods), role: namespace}
+	if err := carryOut(ctx, rights, stderr); err != nil {
 		fmt.Fprintln(stderr, "schism:", err)
+	}
+	revoking := rights.revoke(context.WithoutCancel(ctx), revokeTime)
+	if revoking != nil {
+		fmt.Fprintln(stderr, "schism:", revoking)
 	}
 	if ctx.Err() != nil { // the pod is being deleted, so there is nothing to fetch
 		return nil
@@ -135,19 +159,17 @@ func RunInPod(ctx context.Context, stderr io.Writer) error {
 	if err := os.WriteFile(OverFile, nil, 0o644); err != nil {
 		return err
 	}
-	select {
-	case <-time.After(keptFor):
-	case <-ctx.Done():
-		return nil
+	end := time.Now().Add(keptFor)
+	if revoking != nil {
+		_ = rights.revoke(ctx, keptFor) // at the latest, the role goes with the namespace
 	}
-	api, namespace, err := ownAPI()
-	if err != nil {
-		return err
+	if !sleep(ctx, time.Until(end)) {
+		return nil
 	}
 	return api.call(ctx, "DELETE", "/api/v1/namespaces/"+namespace, nil, nil)
 }
 
-func carryOut(ctx context.Context, stderr io.Writer) error {
+func carryOut(ctx context.Context, rights grant, stderr io.Writer) error {
 	text, err := os.ReadFile(OrderFile)
 	if err != nil {
 		return err
@@ -156,7 +178,7 @@ func carryOut(ctx context.Context, stderr io.Writer) error {
 	if err := json.Unmarshal(text, &order); err != nil {
 		return err
 	}
-	err = order.run(ctx, stderr)
+	err = order.run(ctx, rights, stderr)
 	// After the end of this run, the data may be those of the next one.
 	if _, missing := os.Stat(OverFile); errors.Is(err, errKilled) && missing != nil {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tidyTime)
@@ -173,7 +195,7 @@ const tidyTime = 45 * time.Second
 
 var errKilled = errors.New("the run in the pod was killed, and does not begin again")
 
-func (o Order) run(ctx context.Context, stderr io.Writer) error {
+func (o Order) run(ctx context.Context, rights grant, stderr io.Writer) error {
 	err := os.Mkdir(runFolder, 0o755)
 	if errors.Is(err, fs.ErrExist) {
 		return errKilled
@@ -182,6 +204,9 @@ func (o Order) run(ctx context.Context, stderr io.Writer) error {
 		return err
 	}
 	if err := os.WriteFile(scenarioFile, []byte(o.Scenario), 0o600); err != nil {
+		return err
+	}
+	if err := rights.await(ctx); err != nil {
 		return err
 	}
 	args := []string{"run", scenarioFile, "--runtime", "kubernetes", "--out", runFolder}
@@ -206,7 +231,8 @@ func (o Order) run(ctx context.Context, stderr io.Writer) error {
 func (o Order) command(ctx context.Context, stderr io.Writer, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, Program, args...)
 	cmd.Env = append(os.Environ(), o.Env...)
-	cmd.Env = append(cmd.Env, "PATH="+strings.Join(append(o.Path, os.Getenv("PATH")), ":"))
+	cmd.Env = append(cmd.Env, "PATH="+strings.Join(append(o.Path, os.Getenv("PATH")), ":"),
+		envArchitectures+"="+strings.Join(o.Architectures, " "))
 	cmd.Stderr = stderr
 	return cmd
 }

@@ -27,16 +27,22 @@ type Options struct {
 	Image string
 	// Binary is schism itself. It needs no shared libraries.
 	Binary string
+	// PullSecrets are the names of secrets in Namespace for private images, with spaces between them.
+	PullSecrets string
+	// Architectures are those of the machines of the nodes, with spaces between them; "": that of this
+	// process. For each other one, schism is at ProgramFor(Binary, architecture).
+	Architectures string
 }
 
 // Runtime starts clusters. It implements cluster.Runtime.
 type Runtime struct{ Options }
 
-// Environment of a schism that runs in a pod: the image of the pods of schism, and the namespace of
-// those that it does not start.
+// Environment of a schism that runs in a pod: see Options.
 const (
-	envImage = "SCHISM_IMAGE"
-	envPods  = "SCHISM_PODS"
+	envImage         = "SCHISM_IMAGE"
+	envPods          = "SCHISM_PODS"
+	envPullSecrets   = "SCHISM_PULL_SECRETS"
+	envArchitectures = "SCHISM_ARCHITECTURES"
 )
 
 // New returns the runtime for a schism that runs in a pod.
@@ -46,14 +52,11 @@ func New(binary string) (*Runtime, error) {
 		return nil, err
 	}
 	return &Runtime{Options{API: api, Namespace: namespace, Image: os.Getenv(envImage), Pods: os.Getenv(envPods),
-		Binary: binary}}, nil
+		Binary: binary, PullSecrets: os.Getenv(envPullSecrets), Architectures: os.Getenv(envArchitectures)}}, nil
 }
 
 // Name implements cluster.Runtime.
 func (*Runtime) Name() string { return "kubernetes" }
-
-// Lacks implements cluster.Runtime.
-func (*Runtime) Lacks(string) error { return nil }
 
 // Available implements an interface of package run.
 func (r *Runtime) Available(ctx context.Context) (string, error) {

@@ -2,7 +2,6 @@ package remote
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -18,10 +17,6 @@ func Clean(ctx context.Context, place, id string, log io.Writer) (removed int, e
 	if err != nil {
 		return 0, err
 	}
-	text, err := k.run(ctx, nil, "get", "namespaces", "--selector", kubernetes.LabelRun, "--output", "json")
-	if err != nil {
-		return 0, err
-	}
 	var found struct {
 		Items []struct {
 			Metadata struct {
@@ -30,7 +25,7 @@ func Clean(ctx context.Context, place, id string, log io.Writer) (removed int, e
 			}
 		}
 	}
-	if err := json.Unmarshal([]byte(text), &found); err != nil {
+	if err := k.get(ctx, &found, "namespaces", "--selector", kubernetes.LabelRun); err != nil {
 		return 0, err
 	}
 	for _, namespace := range found.Items {
@@ -50,8 +45,10 @@ func Clean(ctx context.Context, place, id string, log io.Writer) (removed int, e
 			fmt.Fprintf(log, "run %s is over, and waits for: schism fetch %s --context %s\n", run, run, place)
 		default:
 			fmt.Fprintf(log, "removing run %s\n", run)
-			err = errors.Join(err, k.remove(ctx, run))
-			removed++
+			removing := k.remove(ctx, run)
+			if err = errors.Join(err, removing); removing == nil {
+				removed++
+			}
 		}
 	}
 	return removed, err

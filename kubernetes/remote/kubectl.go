@@ -3,9 +3,11 @@ package remote
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -19,11 +21,11 @@ func contexts(ctx context.Context) ([]string, error) {
 	if _, err := exec.LookPath("kubectl"); err != nil {
 		return nil, errors.New("the command kubectl is missing; install it to reach a Kubernetes cluster")
 	}
-	out, err := exec.CommandContext(ctx, "kubectl", "config", "get-contexts", "--output", "name").CombinedOutput()
+	out, err := kubectl{}.run(ctx, nil, "config", "get-contexts", "--output", "name")
 	if err != nil {
-		return nil, failed("kubectl config get-contexts", err, string(out))
+		return nil, err
 	}
-	known := strings.Fields(string(out))
+	known := strings.Fields(out)
 	if len(known) == 0 {
 		return nil, errors.New("kubectl knows no cluster; set KUBECONFIG")
 	}
@@ -47,8 +49,36 @@ func find(ctx context.Context, name string) (kubectl, error) {
 	return kubectl{}, fmt.Errorf("%s; add --context with one of: %s", wrong, strings.Join(known, ", "))
 }
 
+// command ignores the user's kuberc. Its defaults change what commands do: after "delete
+// --interactive" kubectl deletes nothing, and reports success.
 func (k kubectl) command(ctx context.Context, args ...string) *exec.Cmd {
-	return exec.CommandContext(ctx, "kubectl", append([]string{"--context", k.context}, args...)...)
+	if k.context != "" {
+		args = append([]string{"--context", k.context}, args...)
+	}
+	cmd := exec.CommandContext(ctx, "kubectl", args...)
+	cmd.Env = append(os.Environ(), "KUBERC=off")
+	return cmd
+}
+
+// object is a thing of the API server.
+type object map[string]any
+
+// add creates an object, and returns its uid.
+func (k kubectl) add(ctx context.Context, o any) (uid string, err error) {
+	text, err := json.Marshal(o)
+	if err != nil {
+		return "", err
+	}
+	return k.run(ctx, bytes.NewReader(text), "create", "--output", "jsonpath={.metadata.uid}", "--filename", "-")
+}
+
+// get decodes what "kubectl get" finds.
+func (k kubectl) get(ctx context.Context, into any, args ...string) error {
+	text, err := k.run(ctx, nil, slices.Concat([]string{"get"}, args, []string{"--output", "json"})...)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal([]byte(text), into)
 }
 
 // run returns the standard output of a command.

@@ -9,13 +9,11 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
@@ -70,60 +68,21 @@ func (r Run) Do(ctx context.Context) error {
 			fmt.Fprintln(r.Progress, err)
 		}
 	})()
-	ctx = context.WithoutCancel(ctx)
-	if err := k.follow(ctx, r.ID, r.Progress); err != nil {
-		return err
-	}
-	return k.bring(ctx, r.ID, r.Dir)
+	return k.collect(context.WithoutCancel(ctx), r.ID, r.Dir, r.Progress)
 }
 
-// variable is the name of an environment variable in a scenario: see strictyaml.Expand.
-var variable = regexp.MustCompile(`\$\{([A-Za-z_][A-Za-z0-9_]*)\}`)
-
-// send starts the run's pod, and the run in it.
-func (r Run) send(ctx context.Context, k kubectl) error {
-	if err := k.create(ctx, r.ID, r.Place); err != nil {
-		return err
+// collect waits for the end of a run, brings its directory, and removes the run from the cluster.
+func (k kubectl) collect(ctx context.Context, id, dir string, progress io.Writer) error {
+	err := k.follow(ctx, id, progress)
+	if err == nil {
+		err = k.bring(ctx, id, dir)
 	}
-	machine, err := k.inPod(ctx, r.ID, nil, "uname", "-m")
-	if err != nil {
-		return err
+	if err == nil {
+		return k.remove(ctx, id)
 	}
-	programs, err := r.Programs(ctx, architectureOf(strings.TrimSpace(machine)))
-	if err != nil {
-		return err
+	if state, asking := k.state(ctx, id); asking == nil && state == dead { // there is nothing to fetch later
+		return errors.Join(err, k.remove(ctx, id))
 	}
-	order := kubernetes.Order{Scenario: string(r.Scenario), Args: r.Args}
-	for _, p := range programs {
-		order.Path = append(order.Path, filepath.Dir(p.To))
-	}
-	for _, found := range variable.FindAllSubmatch(r.Scenario, -1) {
-		if value, set := os.LookupEnv(string(found[1])); set {
-			order.Env = append(order.Env, string(found[1])+"="+value)
-		}
-	}
-	text, err := json.Marshal(order)
-	if err != nil {
-		return err
-	}
-	if _, err := k.inPod(ctx, r.ID, bytes.NewReader(text), "sh", "-c", `cat >"$0"`, kubernetes.OrderFile); err != nil {
-		return err
-	}
-	for _, p := range programs {
-		if err := k.upload(ctx, r.ID, p); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (k kubectl) upload(ctx context.Context, id string, p Program) error {
-	program, err := os.Open(p.From)
-	if err != nil {
-		return err
-	}
-	defer program.Close()
-	_, err = k.inPod(ctx, id, program, "sh", "-c", kubernetes.Receive, p.To)
 	return err
 }
 
@@ -134,6 +93,9 @@ func Select(place, namespace, selector string) ([]string, error) {
 	k, err := find(ctx, place)
 	if err != nil {
 		return nil, err
+	}
+	if strings.TrimSpace(selector) == "" {
+		return nil, errors.New("the selector is empty, and would select every pod of the namespace")
 	}
 	if namespace == "" {
 		return nil, errors.New("a selector needs a namespace with pods that run")
@@ -146,96 +108,18 @@ func Select(place, namespace, selector string) ([]string, error) {
 	return strings.Fields(names), err
 }
 
-// architectureOf returns how Go names an architecture that uname names.
-func architectureOf(machine string) string {
-	switch machine {
-	case "x86_64":
-		return "amd64"
-	case "aarch64":
-		return "arm64"
-	}
-	return machine
-}
-
 func namespaceOf(id string) string { return "schism-" + id }
 
-// create makes the namespace of a run, and returns when the run's pod waits for schism. Everything
-// outside of the namespace belongs to it, so the cluster removes it with the namespace.
-func (k kubectl) create(ctx context.Context, id string, place kubernetes.Place) error {
-	encode := func(v any) (*bytes.Reader, error) {
-		text, err := json.Marshal(v)
-		return bytes.NewReader(text), err
-	}
-	text, err := encode(kubernetes.Namespace(namespaceOf(id), id))
-	if err != nil {
-		return err
-	}
-	uid, err := k.run(ctx, text, "create", "--output", "jsonpath={.metadata.uid}", "--filename", "-")
-	if err != nil {
-		return err
-	}
-	if place.Image, err = k.prepare(ctx, namespaceOf(id), place); err != nil {
-		return err
-	}
-	if text, err = encode(kubernetes.RunObjects(namespaceOf(id), id, uid, place)); err != nil {
-		return err
-	}
-	if _, err := k.run(ctx, text, "create", "--filename", "-"); err != nil {
-		return err
-	}
-	_, err = k.run(ctx, nil, "wait", "--namespace", namespaceOf(id), "--for", "condition=Ready", "--timeout", "3m",
-		"pod/"+kubernetes.RunPod)
-	if err != nil {
-		why, _ := k.run(ctx, nil, "get", "--namespace", namespaceOf(id), "pod", kubernetes.RunPod, "--output",
-			"jsonpath={.status.containerStatuses[*].state.waiting.message}{.status.conditions[?(@.status=='False')].message}")
-		return fmt.Errorf("the pod of the run does not start: %w: %s", err, why)
-	}
-	return nil
-}
-
-// free returns an error if another run is at work in a namespace of others. Each such run has a
-// role there.
-func (k kubectl) free(ctx context.Context, namespace string) error {
-	roles, err := k.run(ctx, nil, "get", "roles", "--namespace", namespace, "--selector", kubernetes.LabelRun, "--output",
-		"jsonpath={.items[*].metadata.name}")
-	if err != nil {
-		return err
-	}
-	for _, role := range strings.Fields(roles) {
-		other := strings.TrimPrefix(role, namespaceOf(""))
-		if state, err := k.state(ctx, other); err == nil && state == goesOn {
-			return fmt.Errorf("run %s is at work in the namespace %s; wait for its end", other, namespace)
-		}
-	}
-	return nil
-}
-
-// prepare applies the manifests, and chooses the image for the pods of schism: that of the database
-// is on the machines already.
-func (k kubectl) prepare(ctx context.Context, own string, place kubernetes.Place) (image string, err error) {
-	for _, path := range place.Manifests {
-		if _, err := k.run(ctx, nil, "apply", "--namespace", own, "--filename", path); err != nil {
-			return "", err
-		}
-	}
-	if place.Image != "" || len(place.Pods) == 0 {
-		return place.Image, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	for {
-		image, err = k.run(ctx, nil, "get", "pod", "--namespace", cmp.Or(place.Namespace, own), place.Pods[0], "--output",
-			"jsonpath={.spec.containers[0].image}")
-		if err == nil || len(place.Manifests) == 0 || ctx.Err() != nil {
-			return image, err
-		}
-		time.Sleep(time.Second) // a controller of the cluster has yet to create it
-	}
+// toPod returns the arguments of a command of kubectl for the run's own container. The cluster may
+// have added others.
+func toPod(verb, id string, more ...string) []string {
+	return append([]string{verb, "--namespace", namespaceOf(id), kubernetes.RunPod, "--container", kubernetes.RunPod},
+		more...)
 }
 
 // inPod runs a command in the run's pod.
 func (k kubectl) inPod(ctx context.Context, id string, in io.Reader, command ...string) (string, error) {
-	args := []string{"exec", "--namespace", namespaceOf(id), kubernetes.RunPod}
+	args := toPod("exec", id)
 	if in != nil {
 		args = append(args, "--stdin")
 	}
@@ -245,8 +129,7 @@ func (k kubectl) inPod(ctx context.Context, id string, in io.Reader, command ...
 // notFound is what kubectl says about a pod or a namespace that does not exist.
 const notFound = "(NotFound)"
 
-var errDeleted = errors.New("the pod of the run was deleted with its history; its faults end by themselves, and " +
-	"`schism clean --runtime kubernetes` removes the rest")
+var errDeleted = errors.New("the pod of the run was deleted with its history; its faults end by themselves")
 
 // follow copies what the run prints to out, until the run is over. If the connection breaks, it
 // tries again for some minutes.
@@ -254,7 +137,7 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 	const patience = 5 * time.Minute
 	shown, first, last := 0, "", time.Now()
 	for {
-		logs := k.command(ctx, "logs", "--namespace", namespaceOf(id), "--follow", kubernetes.RunPod)
+		logs := k.command(ctx, toPod("logs", id, "--follow")...)
 		var complaints bytes.Buffer
 		logs.Stderr = &complaints
 		pipe, err := logs.StdoutPipe()
@@ -299,10 +182,9 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 	}
 }
 
-// bring unpacks the directory of a run that is over into dir, and removes the run from the cluster.
+// bring unpacks the directory of a run that is over into dir.
 func (k kubectl) bring(ctx context.Context, id, dir string) error {
-	packed := k.command(ctx, "exec", "--namespace", namespaceOf(id), kubernetes.RunPod, "--", kubernetes.Program, "pod",
-		"pack")
+	packed := k.command(ctx, toPod("exec", id, "--", kubernetes.Program, "pod", "pack")...)
 	var complaints bytes.Buffer
 	packed.Stderr = &complaints
 	pipe, err := packed.StdoutPipe()
@@ -323,7 +205,7 @@ func (k kubectl) bring(ctx context.Context, id, dir string) error {
 	if unpacking != nil {
 		return fmt.Errorf("cannot bring the directory of the run: %w", unpacking)
 	}
-	return k.remove(ctx, id)
+	return nil
 }
 
 func unpack(packed io.Reader, dir string) error {
@@ -374,10 +256,7 @@ func Fetch(ctx context.Context, place, id, dir string, progress io.Writer) error
 	if _, err := k.run(ctx, nil, "get", "--namespace", namespaceOf(id), "pod", kubernetes.RunPod); err != nil {
 		return fmt.Errorf("the cluster %s has no run %s, or it was fetched already: %w", place, id, err)
 	}
-	if err := k.follow(ctx, id, progress); err != nil {
-		return err
-	}
-	return k.bring(ctx, id, dir)
+	return k.collect(ctx, id, dir, progress)
 }
 
 // Describe lists the pods of a place that run already, a line each.

@@ -8,6 +8,8 @@ import (
 	"strings"
 )
 
+const rbac = "rbac.authorization.k8s.io"
+
 // right is one thing that a user may do, as the API server names it.
 type right struct {
 	Verb        string `json:"verb"`
@@ -20,7 +22,6 @@ type right struct {
 // rightsFor returns what a run needs in the cluster, in its own namespace, and in that of pods that
 // already run. It includes the rights of the run's pod: users can only pass on what they have.
 func rightsFor(own, found string) (all []right) {
-	const rbac = "rbac.authorization.k8s.io"
 	add := func(namespace, group, what string, verbs ...string) {
 		resource, part, _ := strings.Cut(what, "/")
 		for _, verb := range verbs {
@@ -43,6 +44,7 @@ func rightsFor(own, found string) (all []right) {
 	if found != "" {
 		use(found)
 		add(found, rbac, "roles", "list")
+		add("", rbac, "roles", "delete")
 	}
 	return all
 }

@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,14 +19,17 @@ var _ cluster.Remote = Runtime{}
 // Name implements cluster.Runtime.
 func (Runtime) Name() string { return new(kubernetes.Runtime).Name() }
 
-// Lacks implements cluster.Runtime.
-func (Runtime) Lacks(fault string) error { return new(kubernetes.Runtime).Lacks(fault) }
+// Lacks implements cluster.Runtime. Only the run in the cluster knows what its machines lack.
+func (Runtime) Lacks(string) error { return nil }
 
 // Send implements cluster.Remote. The job's Place must be a kubernetes.Place.
 func (Runtime) Send(ctx context.Context, job cluster.Job) error {
 	place, ok := job.Place.(kubernetes.Place)
 	if !ok {
 		return fmt.Errorf("the place of the run is a %T, want a kubernetes.Place", job.Place)
+	}
+	if job.Nodes.Binary != job.Binary {
+		place.Architecture = cmp.Or(place.Architecture, builtFor(job.Nodes.Binary))
 	}
 	return Run{
 		ID: job.Run, Place: place, Scenario: job.Scenario, Args: job.Args, Dir: job.Dir, Progress: job.Progress,
