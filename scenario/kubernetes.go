@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -31,6 +33,10 @@ func (c *ClusterSpec) decodePlace(n *yaml.Node, d *strictyaml.Document) (selecto
 		unnamed.Content = slices.Clone(n.Content)
 		unnamed.Content[slices.Index(n.Content, value)] = &yaml.Node{Kind: yaml.SequenceNode}
 		selector, n = value, &unnamed
+		if value.Tag == "!!null" || strings.TrimSpace(value.Value) == "" {
+			d.Fail(value, "name them, as in pods: [db-0, db-1], or write a label selector, as in pods: app=postgres",
+				"pods is empty")
+		}
 	}
 	d.Value(n, &c.Kubernetes)
 	for i, path := range c.Kubernetes.Manifests {
@@ -53,9 +59,20 @@ func (c *ClusterSpec) findPods(d *strictyaml.Document) {
 	c.selection = nil
 }
 
-// checkPods reports what cannot be with pods that schism did not start.
+var secretPath = regexp.MustCompile(`^[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*$`)
+
+// checkPods reports what cannot be in cluster.kubernetes.
 func (s *Scenario) checkPods(d *strictyaml.Document) {
 	place := &s.Cluster.Kubernetes
+	for i, secret := range place.PullSecrets {
+		if !secretPath.MatchString(secret) {
+			d.Errorf("write shop/registry for the secret registry in the namespace shop", []any{&place.PullSecrets[i], place},
+				"the pull secret %q is not NAMESPACE/NAME", secret)
+		}
+	}
+	if !slices.Contains([]string{"", "amd64", "arm64"}, place.Architecture) {
+		d.Errorf("write amd64 or arm64", []any{&place.Architecture, place}, "unknown architecture %q", place.Architecture)
+	}
 	if !s.Cluster.hasPods() {
 		if place.Namespace != "" || len(place.Manifests) > 0 {
 			d.Errorf("add pods, or remove it", []any{place, &s.Cluster}, "namespace and manifests are for pods that schism "+

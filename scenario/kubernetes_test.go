@@ -54,6 +54,11 @@ func TestPods_Mistakes(t *testing.T) {
 		"driver: postgres -> driver: raft-kv":                      "cannot remove what it writes",
 		", port: 5432 -> ":                                         "port at which the pods serve clients is unknown",
 		", pods: [db-0, db-1] -> ":                                 "namespace and manifests are for pods",
+		"[db-0, db-1] -> ":                                         "pods is empty",
+		"[db-0, db-1] -> ' '":                                      "pods is empty",
+		"[db-0, db-1] -> null":                                     "pods is empty",
+		"pods: -> pull-secrets: [registry], pods:":                 "is not NAMESPACE/NAME",
+		"pods: -> architecture: x86, pods:":                        "unknown architecture",
 		"partition: [[db-0], rest] -> kill: leader":                "leader",
 	} {
 		from, to, _ := strings.Cut(change, " -> ")
