@@ -12,7 +12,7 @@ type Exit struct {
 	Status string // "exit status 2"
 	Signal int    // that ended it; 0: none
 	Words  string // the line of its log that best explains the exit; "": the log is empty
-	// Excuse is why the runtime doubts that the node is to blame: "a liveness probe may have ended it".
+	// Excuse is why the runtime doubts that the node is to blame, such as a liveness probe.
 	Excuse string
 }
 
