@@ -278,6 +278,8 @@ func TestDurable_ReusedInode(t *testing.T) {
 	path := func(i int) string { return filepath.Join(d.Data(), strconv.Itoa(i)) }
 	for i := range files {
 		must(t, os.WriteFile(path(i), []byte("text"), 0o644), os.Remove(path(i)))
+	}
+	for i := range files {
 		must(t, os.Mkdir(path(i), 0o755), syncPath(path(i)))
 	}
 	if lost, err := d.Change(cluster.DiskChange{Do: cluster.LosePower}); lost != "nothing" {
