@@ -78,6 +78,8 @@ type Anomaly struct {
 	Shown []string `json:"shown,omitempty"`
 	// Faults are the texts of the faults that were active when the focus happened.
 	Faults []string `json:"faults,omitempty"`
+	// Caveat names a limit of schism that could cause the anomaly in a correct system.
+	Caveat string `json:"caveat,omitempty"`
 }
 
 // Reason returns why no order of the operations explains the anomaly, and how often similar ones
@@ -87,6 +89,16 @@ func (a Anomaly) Reason() string {
 		return a.Proof
 	}
 	return a.Proof + " Found " + a.Extent + "."
+}
+
+// Caveat returns the first caveat of the anomalies, or "" if they have none.
+func Caveat(anomalies []Anomaly) string {
+	for _, a := range anomalies {
+		if a.Caveat != "" {
+			return a.Caveat
+		}
+	}
+	return ""
 }
 
 // Check is the result of one checker.

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -64,12 +65,19 @@ func ForgetfulFaults(h *history.History, from, to time.Duration) []*history.Faul
 	return found
 }
 
+const unseenSync = "schism's disk cannot see sync(2) and syncfs(2). If the system relies on them instead of " +
+	"fsync, the power loss discarded data that a real disk would have kept."
+
 // explainLosses adds to each lost write what happened to the nodes between its acknowledgement and
-// the operation that misses it. Such a fault is long over when the loss shows.
+// the operation that misses it. Such a fault is long over when the loss shows. Lost data can show
+// as any anomaly, so each one that follows a power loss gets the disk's caveat.
 func explainLosses(h *history.History, checks []checker.Check) {
 	for i := range checks {
 		for k := range checks[i].Anomalies {
 			a := &checks[i].Anomalies[k]
+			if followsPowerLoss(h, a) {
+				a.Caveat = unseenSync
+			}
 			if a.Name != checker.LostWrite || a.Focus < 0 {
 				continue
 			}
@@ -78,6 +86,23 @@ func explainLosses(h *history.History, checks []checker.Check) {
 			}
 		}
 	}
+}
+
+// followsPowerLoss reports whether a power loss struck before the anomaly showed. The proof of a
+// lost write may have only the write, and other proofs have no operations: then any one counts.
+func followsPowerLoss(h *history.History, a *checker.Anomaly) bool {
+	showed := time.Duration(math.MaxInt64)
+	if a.Name != checker.LostWrite && len(a.Ops) > 0 {
+		showed = 0
+		for _, call := range a.Ops {
+			if o := h.Operation(call); o != nil {
+				showed = max(showed, o.CallTime, o.ReturnTime)
+			}
+		}
+	}
+	return slices.ContainsFunc(ForgetfulFaults(h, 0, showed), func(f *history.FaultLife) bool {
+		return len(f.Resolved().Effects[history.PowerLost]) > 0
+	})
 }
 
 func showLossFaults(faults []*history.FaultLife) string {

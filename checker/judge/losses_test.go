@@ -52,6 +52,30 @@ func TestJudge_LostWriteNamesFault(t *testing.T) {
 			if m := r.Anomalies[0].Message; !strings.HasSuffix(m, c.want) {
 				t.Errorf("message %q, want %q at its end", m, c.want)
 			}
+			if got := r.Anomalies[0].Caveat; strings.Contains(got, "syncfs") != (c.fault.F == "power-loss") {
+				t.Errorf("caveat %q", got)
+			}
 		})
+	}
+}
+
+func TestFollowsPowerLoss(t *testing.T) {
+	h := &history.History{
+		Operations: []history.Operation{{Call: 0, ReturnTime: time.Second}, {Call: 2, ReturnTime: 9 * time.Second}},
+		Faults: []history.FaultLife{{Start: 5 * time.Second, Active: 6 * time.Second,
+			Events: []history.Fault{{Effects: history.On([]string{"n1"}, history.Down, history.PowerLost)}}}},
+	}
+	for _, c := range []struct {
+		anomaly checker.Anomaly
+		want    bool
+	}{
+		{checker.Anomaly{Name: checker.StaleRead, Ops: []int64{0}}, false},
+		{checker.Anomaly{Name: checker.StaleRead, Ops: []int64{0, 2}}, true},
+		{checker.Anomaly{Name: checker.LostWrite, Ops: []int64{0}}, true},
+		{checker.Anomaly{Name: checker.CrashedNode}, true},
+	} {
+		if got := followsPowerLoss(h, &c.anomaly); got != c.want {
+			t.Errorf("%s with operations %v: got %t", c.anomaly.Name, c.anomaly.Ops, got)
+		}
 	}
 }

@@ -269,6 +269,9 @@ func notes(in Input) []string {
 		out = append(out, "The history ends early: "+ellipsis(plain(t), 300)+". Operations that were pending "+
 			"then count as not answered.")
 	}
+	if caveat := checker.Caveat(in.Result.Anomalies); caveat != "" {
+		out = append(out, ellipsis(plain(caveat), 300))
+	}
 	for _, i := range in.Result.Incidents {
 		out = append(out, sentence("Unexpected event: "+ellipsis(plain(i), 300)))
 	}

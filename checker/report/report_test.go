@@ -51,3 +51,11 @@ func TestWrite_DirectionMarks(t *testing.T) {
 		}
 	}
 }
+
+func TestWrite_Caveat(t *testing.T) {
+	in := staleRead(t)
+	in.Result.Anomalies[0].Caveat = "The disk cannot see it."
+	if !bytes.Contains(render(t, in), []byte(`<p class="notice">The disk cannot see it.</p>`)) {
+		t.Error("the page lacks the caveat")
+	}
+}

@@ -35,6 +35,9 @@ func conclusion(r *checker.Result) string {
 	for _, name := range kinds(r.Anomalies) {
 		b.WriteString(kindInWords(name, r.Anomalies))
 	}
+	if caveat := checker.Caveat(r.Anomalies); caveat != "" {
+		b.WriteString(wrap("Note: "+caveat, "  "))
+	}
 	for _, why := range r.Why {
 		b.WriteString(wrap(why, "  - "))
 	}
