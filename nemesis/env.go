@@ -48,6 +48,8 @@ type Env struct {
 	Board    *Board   // the announcements of their failpoints; nil without Control
 	Disks    Disks    // needed by corrupt-tail
 	Recorder Recorder // records how nodes react to damaged disks; needed with Disks
+	// Clocks changes the wall clocks of the nodes; nil: Cluster does.
+	Clocks cluster.WallClocks
 
 	impairing  impairments
 	cuts       ledger[cluster.Link]
@@ -91,6 +93,13 @@ func (e *Env) start(ctx context.Context, node string) error {
 		}
 		return nil
 	})
+}
+
+func (e *Env) clocks() cluster.WallClocks {
+	if e.Clocks != nil {
+		return e.Clocks
+	}
+	return e.Cluster
 }
 
 // KeepsDown reports whether a fault keeps the node down. The fault starts the node when it ends.

@@ -112,7 +112,7 @@ func (s *shiftClocks) Undo(ctx context.Context, e *Env) error {
 }
 
 func (s *shiftClocks) set(ctx context.Context, e *Env, nodes []string, to cluster.ClockShift) error {
-	return nodeset.Each(nodes, func(node string) error { return e.Cluster.SetWallClock(ctx, node, to) })
+	return nodeset.Each(nodes, func(node string) error { return e.clocks().SetWallClock(ctx, node, to) })
 }
 
 // Bites reads the clocks again if some are right: a program that has just started gets the wrong
@@ -166,7 +166,7 @@ const rateTime = 500 * time.Millisecond
 // readClocks returns how wrong the clock of each process is. If rates is set, it also measures
 // their gain.
 func readClocks(ctx context.Context, e *Env, node string, rates bool) ([]cluster.ClockShift, error) {
-	first, err := e.Cluster.ReadWallClock(ctx, node)
+	first, err := e.clocks().ReadWallClock(ctx, node)
 	if err != nil {
 		return nil, err
 	}
@@ -180,7 +180,7 @@ func readClocks(ctx context.Context, e *Env, node string, rates bool) ([]cluster
 		return clocks, nil
 	}
 	sleep(ctx, rateTime)
-	second, err := e.Cluster.ReadWallClock(ctx, node)
+	second, err := e.clocks().ReadWallClock(ctx, node)
 	clocks = nil
 	for _, r := range second {
 		if was, ok := earlier[r.Process]; ok { // else it has just started

@@ -45,6 +45,8 @@ type Options struct {
 	// Start takes the place of the runtime's own Start, unless it is nil. So several runs can use one
 	// cluster in turn.
 	Start func(context.Context, cluster.Runtime, cluster.Spec) (cluster.Cluster, error)
+	// Stop takes the place of the cluster's own Close, unless it is nil.
+	Stop func(context.Context) error
 	// Round is how many runs have used the cluster before. Each of them has keys of its own.
 	Round int
 }

@@ -59,7 +59,7 @@ func (r *run) restoreNode(ctx, waiting context.Context, node string) error {
 			err = r.startOrResume(ctx, node, was)
 		}
 		if err == nil {
-			err = r.cluster.SetWallClock(ctx, node, cluster.ClockShift{})
+			err = r.wallClocks().SetWallClock(ctx, node, cluster.ClockShift{})
 		}
 		if err == nil {
 			err = r.release(ctx, node)

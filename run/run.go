@@ -248,7 +248,6 @@ func (r *run) start(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("start the cluster: %w", err)
 	}
-	r.cluster = r.ownClocks(r.cluster)
 	system, _ := r.s.Cluster.Options.(systems.Leader)
 	r.watch = observer.New(observer.Config{
 		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(),
@@ -261,7 +260,11 @@ func (r *run) start(ctx context.Context) error {
 func (r *run) remove(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
 	defer cancel()
-	if err := r.cluster.Close(ctx); err != nil {
+	stop := r.cluster.Close
+	if r.o.Stop != nil {
+		stop = r.o.Stop
+	}
+	if err := stop(ctx); err != nil {
 		r.log.Printf("the cluster could not be removed: %v; `schism clean` tries again", err)
 	}
 }

@@ -17,6 +17,9 @@ type Hunt struct {
 	Spent    time.Duration
 	Runs     string // how many had which verdict
 	Findings []HuntFinding
+	// Doubt says why the hunt is undecided, even without a finding; empty: it is not.
+	Doubt     string
+	Undecided []HuntReport
 }
 
 // HuntFinding is one cause of anomalies.
@@ -47,16 +50,20 @@ var huntHTML string
 
 type huntPage struct {
 	frame
-	Findings []HuntFinding
+	Findings  []HuntFinding
+	Undecided []HuntReport
 }
 
 // HuntPage returns the page as HTML. Like a report, it needs no network and no other file.
 func HuntPage(h Hunt) ([]byte, error) {
-	verdict, p := checker.Valid, &huntPage{Findings: h.Findings, frame: frame{
+	verdict, p := checker.Valid, &huntPage{Findings: h.Findings, Undecided: h.Undecided, frame: frame{
 		Run: h.Title, Version: h.Version, Skip: "findings",
 		Heading: "Nothing found", Lede: "No run found an anomaly. A longer hunt tries other faults.",
 		Facts: []fact{{"Time", []string{h.Spent.Round(time.Second).String()}}, {"Runs", []string{h.Runs}}},
 	}}
+	if h.Doubt != "" {
+		verdict, p.Heading, p.Lede = checker.Unknown, "Undecided", h.Doubt
+	}
 	if n := len(h.Findings); n > 0 {
 		verdict, p.Heading = checker.Invalid, count(n, "finding", "findings")
 		p.Lede = "What comes back has the smallest scenario that still shows it. Run it with schism run."

@@ -114,8 +114,8 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("interrupted; `schism hunt --resume %s` goes on", f.options.Dir)
 	case len(state.Findings) > 0:
 		return exitWith(checker.ExitNotAsExpected)
-	case state.Verdicts[checker.Valid.String()] == 0:
-		fmt.Fprintln(cmd.ErrOrStderr(), "No run was valid, so the hunt proves nothing. Give it more time, or read its runs.")
+	case state.Doubt() != "":
+		fmt.Fprintln(cmd.ErrOrStderr(), state.Doubt())
 		return exitWith(checker.ExitUndecided)
 	}
 	return nil
@@ -130,8 +130,12 @@ func huntSummary(s *hunt.State, dir string) string {
 			fmt.Fprintf(&b, "\n%s", indent(string(text)))
 		}
 	}
-	fmt.Fprintf(&b, "\n%s in %v: %s\npage     %s\n", checker.ShowCount(len(s.Findings), "finding"),
-		s.Spent.Round(time.Second), s.Counts(), filepath.Join(dir, "index.html"))
+	found := checker.ShowCount(len(s.Findings), "finding")
+	if len(s.Undecided) > 0 {
+		found = checker.ShowCount(len(s.Undecided), "undecided run") + " and " + found
+	}
+	fmt.Fprintf(&b, "\n%s in %v: %s\npage     %s\n", found, s.Spent.Round(time.Second), s.Counts(),
+		filepath.Join(dir, "index.html"))
 	return b.String()
 }
 

@@ -14,13 +14,16 @@ const lastRuns = 10
 
 // tidy removes the directories of runs that are no longer needed: those that found nothing, except
 // for the last ones; and if the hunt takes too much space, those of anomalies that others have
-// found before, and undecided ones.
+// found before, those before a finding, and undecided ones.
 func (h *hunt) tidy() error {
 	found := make(map[int]bool) // by run: whether it is the first of its finding
 	for _, n := range h.state.Undecided {
 		found[n] = false
 	}
 	for _, f := range h.state.Findings {
+		for _, n := range f.Earlier {
+			found[n] = false
+		}
 		for i, n := range f.Runs {
 			found[n] = i == 0
 		}

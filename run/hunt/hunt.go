@@ -79,8 +79,7 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 		o := o.Run
 		o.Out, o.StopOnAnomaly = dir, true
 		if on != nil {
-			o.Start, o.Round = on.start, on.runs
-			on.runs++
+			o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		}
 		outcome, err := run.Run(ctx, s, o)
 		if err != nil {
@@ -138,36 +137,50 @@ func (h *hunt) search(ctx context.Context) error {
 }
 
 // runGroup runs the scenarios of one group, until one of them finds something. They use one cluster
-// in turn.
-func (h *hunt) runGroup(ctx context.Context) error {
+// in turn, as long as no fault can have left something behind in it.
+func (h *hunt) runGroup(ctx context.Context) (err error) {
 	first := h.begin()
 	on := &reuse{dir: h.path(fmt.Sprintf("cluster-%d", first)), instead: h.o.Run.Start}
-	defer func() {
+	end := func() {
 		if err := on.end(context.WithoutCancel(ctx)); err != nil {
 			h.o.Say("! a cluster could not be removed: %v; `schism clean` tries again", err)
 		}
+	}
+	defer func() {
+		end()
+		err = errors.Join(err, h.over(first))
 	}()
 	for n := first; n < first+groupSize && ctx.Err() == nil && h.next() == nil; n++ {
 		s, err := h.draw(h.state.Seed, n)
 		if err != nil {
 			return err
 		}
+		if s.Nemesis.OnDisk() { // the disks of the old cluster cannot fail
+			end()
+		}
+		earlier := on.runs
 		result, err := h.once(ctx, s, h.runDir(n), on)
 		if err != nil {
 			return err
 		}
-		if ctx.Err() != nil && (result == nil || result.Verdict != checker.Invalid) {
-			return os.RemoveAll(h.runDir(n)) // the end of the hunt has cut it short
+		if ctx.Err() != nil && !troubled(result) || result == nil && s.Nemesis.OnDisk() && h.diskless.Load() {
+			return os.RemoveAll(h.runDir(n)) // the end of the hunt has cut it short, or it cannot run at all
 		}
-		if err := h.judged(n, result); err != nil {
-			return err
-		}
+		h.judged(n, earlier, result)
 		// After any other verdict, a fault may have stayed behind.
 		if result == nil || result.Verdict != checker.Valid && result.Verdict != checker.Vacuous {
 			break
 		}
+		if lingers(s) {
+			end()
+		}
 	}
 	return nil
+}
+
+// troubled reports whether a run has seen something that an interrupt does not explain.
+func troubled(r *checker.Result) bool {
+	return r != nil && (r.Verdict == checker.Invalid || len(r.Incidents) > 0)
 }
 
 // begin returns the number of the first run of the next group.
@@ -180,6 +193,17 @@ func (h *hunt) begin() (first int) {
 		h.running[n] = true
 	}
 	return first
+}
+
+// over ends a group. Until then all its runs keep their directories: a later one may need them to
+// explain its finding.
+func (h *hunt) over(first int) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for n := range groupSize {
+		delete(h.running, first+n)
+	}
+	return h.tidy()
 }
 
 func (h *hunt) runDir(n int) string { return filepath.Join(h.o.Dir, "runs", strconv.Itoa(n)) }
@@ -210,13 +234,12 @@ func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *r
 	return nil, nil
 }
 
-// judged records the result of a run of the search.
-func (h *hunt) judged(n int, r *checker.Result) (err error) {
+// judged records the result of a run of the search, and how many runs had used its cluster before.
+func (h *hunt) judged(n, earlier int, r *checker.Result) {
 	h.update(func() {
-		delete(h.running, n)
-		defer func() { err = h.tidy() }()
 		if r == nil {
 			h.state.Verdicts["without a verdict"]++
+			h.state.Undecided = append(h.state.Undecided, n)
 			return
 		}
 		h.state.Verdicts[r.Verdict.String()]++
@@ -229,6 +252,9 @@ func (h *hunt) judged(n int, r *checker.Result) (err error) {
 		}
 		f := &Finding{Anomalies: names(r), Message: message(r), Runs: []int{n},
 			After: h.spent + time.Since(h.began)}
+		for before := n - earlier; before < n; before++ {
+			f.Earlier = append(f.Earlier, before)
+		}
 		f.Name = h.freeName(f.Anomalies[0])
 		sameName := func(other *Finding) bool { return other.Anomalies[0] == f.Anomalies[0] }
 		if !slices.ContainsFunc(h.state.Findings, sameName) {
@@ -236,7 +262,6 @@ func (h *hunt) judged(n int, r *checker.Result) (err error) {
 		}
 		h.state.Findings = append(h.state.Findings, f)
 	})
-	return err
 }
 
 // freeName returns a name for a finding: that of its anomaly, with a number.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/checker/judge"
 	"schism/checker/report"
 	"schism/history"
@@ -20,7 +21,8 @@ const mostLinks = 5
 
 // writePage writes index.html, with all findings so far.
 func (h *hunt) writePage() error {
-	page := report.Hunt{Title: h.name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts()}
+	page := report.Hunt{Title: h.name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
+		Doubt: h.state.Doubt(), Undecided: h.reports("run", h.state.Undecided)}
 	for _, f := range h.state.Findings {
 		text, _ := os.ReadFile(h.file(f)) // there is none before it has shrunk
 		control, _ := os.ReadFile(h.controlFile(f))
@@ -29,12 +31,7 @@ func (h *hunt) writePage() error {
 		if dir := history.RunDir(h.path(f.Name)); exists(dir.Report()) {
 			row.Reports = append(row.Reports, report.HuntReport{Name: "the smallest scenario", Page: f.Name + "/report.html"})
 		}
-		for _, n := range f.Runs[:min(len(f.Runs), mostLinks)] {
-			if exists(history.RunDir(h.runDir(n)).Report()) {
-				row.Reports = append(row.Reports, report.HuntReport{Name: fmt.Sprintf("run %d", n),
-					Page: path.Join("runs", strconv.Itoa(n), "report.html")})
-			}
-		}
+		row.Reports = slices.Concat(row.Reports, h.reports("run", f.Runs), h.reports("earlier run", f.Earlier))
 		page.Findings = append(page.Findings, row)
 	}
 	html, err := report.HuntPage(page)
@@ -42,6 +39,17 @@ func (h *hunt) writePage() error {
 		return err
 	}
 	return os.WriteFile(h.path("index.html"), html, 0o644)
+}
+
+// reports returns links to the first of these runs that still have a report.
+func (h *hunt) reports(label string, runs []int) (links []report.HuntReport) {
+	for _, n := range runs {
+		if len(links) < mostLinks && exists(history.RunDir(h.runDir(n)).Report()) {
+			links = append(links, report.HuntReport{Name: fmt.Sprintf("%s %d", label, n),
+				Page: path.Join("runs", strconv.Itoa(n), "report.html")})
+		}
+	}
+	return links
 }
 
 func exists(path string) bool {
@@ -56,15 +64,52 @@ func (f *Finding) Often() string {
 		return fmt.Sprintf("It came back in %d of %d runs. The hunt has not finished the smallest scenario and its control.",
 			f.Failed, f.Of)
 	case !f.Examined:
-		return fmt.Sprintf("Found after %v, and not examined yet.", f.After.Round(time.Second))
+		return fmt.Sprintf("Found after %v, and not examined yet.%s", f.After.Round(time.Second), f.earlier())
 	case f.Failed == 0:
-		return fmt.Sprintf("Seen once: %d more runs of the same scenario did not find it.", f.Of)
+		return fmt.Sprintf("Seen once: %d more runs of the same scenario did not find it.%s", f.Of, f.earlier())
 	}
 	text := fmt.Sprintf("%d of %d runs of the smallest scenario find it.", f.Failed, f.Of)
 	if f.Control != "" {
 		text += fmt.Sprintf(" All runs are valid %s.", f.Control)
 	}
 	return text
+}
+
+// earlier names the runs that may have caused the anomaly, as long as its own scenario is not known
+// to be enough.
+func (f *Finding) earlier() string {
+	if len(f.Earlier) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" Before run %d, its cluster went through the faults of %s.", f.Runs[0], showRuns(f.Earlier))
+}
+
+// showRuns names the first of these runs: "runs 3 and 4".
+func showRuns(runs []int) string {
+	if len(runs) == 1 {
+		return fmt.Sprintf("run %d", runs[0])
+	}
+	var names []string
+	for _, n := range runs[:min(len(runs), mostLinks)] {
+		names = append(names, strconv.Itoa(n))
+	}
+	if len(runs) > mostLinks {
+		names = append(names, fmt.Sprintf("%d more", len(runs)-mostLinks))
+	}
+	return "runs " + checker.ShowList(names)
+}
+
+// Doubt says why a hunt does not show that the system is sound, even without a finding. It is empty
+// if there is no such reason.
+func (s *State) Doubt() string {
+	switch {
+	case len(s.Undecided) > 0:
+		return fmt.Sprintf("The hunt could not decide %s. Such a run may hide a bug: read its log, and those of its nodes.",
+			showRuns(s.Undecided))
+	case len(s.Findings) == 0 && s.Verdicts[checker.Valid.String()] == 0:
+		return "No run was valid, so the hunt proves nothing. Give it more time, or read its runs."
+	}
+	return ""
 }
 
 // Counts returns how many runs had which verdict: "3 invalid, 40 valid".

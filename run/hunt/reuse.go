@@ -7,9 +7,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"schism/cluster"
+	"schism/scenario"
 )
 
 // reuse keeps a cluster for several runs in turn of the same program. To start five containers and
@@ -20,21 +22,16 @@ type reuse struct {
 
 	dir     string          // for what the cluster writes; each run gets its part of that
 	cluster cluster.Cluster // nil before the first run
-	disks   bool            // its disks can fail
-	runs    int             // that have begun
+	runs    int             // that have used the cluster
 
 	mu   sync.Mutex // guards the rest
 	spec cluster.Spec
 	seen map[string]int64 // the sizes of the files in dir when the run began
 }
 
-// start starts the cluster, or gives out that of the run before.
+// start starts the cluster, or gives out that of the run before. The run gets the cluster itself:
+// a wrapper would hide its optional interfaces.
 func (r *reuse) start(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
-	if r.cluster != nil && spec.FaultyDisks && !r.disks {
-		if err := r.end(ctx); err != nil {
-			return nil, err
-		}
-	}
 	seen, err := r.sizes()
 	if err != nil {
 		return nil, err
@@ -62,9 +59,10 @@ func (r *reuse) start(ctx context.Context, on cluster.Runtime, spec cluster.Spec
 		if err != nil {
 			return nil, errors.Join(err, r.copyLogs())
 		}
-		r.cluster, r.disks = started, spec.FaultyDisks
+		r.cluster = started
 	}
-	return lent{r.cluster, r}, nil
+	r.runs++
+	return r.cluster, nil
 }
 
 func (r *reuse) current() cluster.Spec {
@@ -77,19 +75,19 @@ func (r *reuse) current() cluster.Spec {
 func (r *reuse) end(ctx context.Context) (err error) {
 	if r.cluster != nil {
 		err = r.cluster.Close(ctx)
-		r.cluster = nil
+		r.cluster, r.runs = nil, 0
 	}
 	return errors.Join(err, os.RemoveAll(r.dir))
 }
 
-// lent is the cluster as one run has it.
-type lent struct {
-	cluster.Cluster
-	by *reuse
-}
+// giveBack ends a run's use of the cluster. The run has the logs then.
+func (r *reuse) giveBack(context.Context) error { return r.copyLogs() }
 
-// Close gives the cluster back. Its run has the logs then.
-func (l lent) Close(context.Context) error { return l.by.copyLogs() }
+// lingers reports whether a scenario has a fault of disks or clocks. Such a fault can make a node
+// exit much later. The history of the next run would not show the cause, so the cluster must go.
+func lingers(s *scenario.Scenario) bool {
+	return s.Nemesis.OnDisk() || slices.Contains(faults(s), "clock") || slices.Contains(faults(s), "wall-clock")
+}
 
 func (r *reuse) sizes() (map[string]int64, error) {
 	seen := make(map[string]int64)

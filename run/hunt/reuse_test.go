@@ -6,13 +6,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/cluster"
 	"schism/cluster/clustertest"
-	"schism/cluster/disk"
 	"schism/internal/testenv"
 	"schism/run"
 	"schism/scenario"
@@ -32,11 +34,9 @@ func TestReuse_Directory(t *testing.T) {
 	}
 }
 
-// Runs that use a cluster in turn have keys and logs of their own. A run that needs disks that can
-// fail gets a new cluster if the old one has none.
+// Runs that use a cluster in turn have keys and logs of their own.
 func TestReuse(t *testing.T) {
 	clustertest.Parallel(t)
-	testenv.Need(t, "fuse", disk.Available())
 	const text = `
 name: in-turn
 cluster: {runtime: process, nodes: 3}
@@ -51,14 +51,13 @@ nemesis: [{at: 100ms, for: 100ms, %s: n1}]
 		{"pause", `"x"`, 1},
 		{"restart", `"x-1"`, 1},
 		{"pause", `"x-2"`, 0},
-		{"full-disk", `"x-3"`, 2}, // a node ends with an error if its disk is full
 	} {
 		s, err := scenario.Parse("", fmt.Appendf(nil, text, want.fault))
 		if err != nil {
 			t.Fatal(err)
 		}
 		outcome, err := run.Run(t.Context(), s, run.Options{Out: filepath.Join(t.TempDir(), "run"), Start: on.start,
-			Round: round, Binary: testenv.Schism(t)})
+			Stop: on.giveBack, Round: round, Binary: testenv.Schism(t)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -69,7 +68,7 @@ nemesis: [{at: 100ms, for: 100ms, %s: n1}]
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, key := range []string{`"x"`, `"x-1"`, `"x-2"`, `"x-3"`} {
+		for _, key := range []string{`"x"`, `"x-1"`, `"x-2"`} {
 			if has := bytes.Contains(events, []byte(key)); has != (key == want.key) {
 				t.Errorf("run %d: the history has the key %s: %v", round, key, has)
 			}
@@ -84,5 +83,68 @@ nemesis: [{at: 100ms, for: 100ms, %s: n1}]
 	}
 	if err := on.end(t.Context()); err != nil || exists(on.dir) {
 		t.Errorf("the cluster was not removed: %v", err)
+	}
+}
+
+// sick is a cluster with health checks.
+type sick struct{ cluster.Cluster }
+
+func (sick) Healthy(context.Context, string) error { return nil }
+func (sick) Close(context.Context) error           { return nil }
+
+func startSick(context.Context, cluster.Runtime, cluster.Spec) (cluster.Cluster, error) {
+	return sick{}, nil
+}
+
+// The readiness check of a run asks the cluster for its optional interfaces.
+func TestReuse_OptionalInterfaces(t *testing.T) {
+	on := &reuse{dir: t.TempDir(), instead: startSick}
+	c, err := on.start(t.Context(), nil, cluster.Spec{})
+	if _, ok := c.(cluster.Healther); err != nil || !ok {
+		t.Errorf("the run gets a %T without health checks, and the error %v", c, err)
+	}
+}
+
+// No run gets a cluster that has had a fault of disks or clocks, or whose disks cannot fail as it
+// needs. A finding names the runs that had its cluster before, and they stay.
+func TestHunt_EarlierRuns(t *testing.T) {
+	var past []string // the faults that the cluster has had
+	played := 0
+	play := func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+		if on.cluster == nil {
+			past = nil
+		} else if s.Nemesis.OnDisk() {
+			t.Errorf("%s needs disks that can fail, and gets an old cluster", s.Name)
+		}
+		if i := slices.IndexFunc(past, regexp.MustCompile("disk|power|clock").MatchString); i >= 0 {
+			t.Errorf("%s gets a cluster that has had a %s", s.Name, past[i])
+		}
+		past = append(past, faults(s)...)
+		if _, err := on.start(ctx, nil, cluster.Spec{}); err != nil {
+			return nil, err
+		}
+		result := &checker.Result{Verdict: checker.Valid}
+		if played++; played > 2*lastRuns && on.runs == 3 {
+			result = &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "crashed-node"}}}
+		}
+		return result, os.Mkdir(dir, 0o755)
+	}
+	o := Options{Run: run.Options{Start: startSick}, Dir: t.TempDir(), Jobs: 1, MaxDisk: 1 << 30, StopOnAnomaly: true,
+		Say: t.Logf}
+	h, state := &hunt{space: surveyed(t, store), o: o, play: play}, &State{For: 10 * time.Minute, Seed: 1}
+	if err := h.run(t.Context(), state); err != nil || len(state.Findings) != 1 {
+		t.Fatalf("findings %v, error %v", state.Findings, err)
+	}
+	f := state.Findings[0]
+	if want := fmt.Sprintf("runs %d and %d.", f.Runs[0]-2, f.Runs[0]-1); !strings.HasSuffix(f.Often(), want) {
+		t.Errorf("the finding says %q, want %q", f.Often(), want)
+	}
+	for n := range lastRuns {
+		if err := os.Mkdir(h.runDir(state.Runs+1+n), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := h.tidy(); err != nil || !exists(h.runDir(f.Runs[0]-2)) {
+		t.Errorf("an earlier run of the finding is gone: %v", err)
 	}
 }

@@ -29,7 +29,7 @@ type State struct {
 	Runs     int            `json:"runs"` // the number of the last run
 	Verdicts map[string]int `json:"verdicts"`
 	Findings []*Finding     `json:"findings"`
-	// Undecided are the runs with the verdict unknown, such as those whose cluster never recovered.
+	// Undecided are the runs with the verdict unknown, or without a verdict.
 	Undecided []int `json:"undecided,omitempty"`
 }
 
@@ -39,6 +39,8 @@ type Finding struct {
 	Anomalies []string `json:"anomalies"`
 	Message   string   `json:"message"` // of the first anomaly
 	Runs      []int    `json:"runs"`    // that found it, the first of them first
+	// Earlier are the runs that had used the cluster of the first one. Their faults may be a cause.
+	Earlier []int `json:"earlier,omitempty"`
 	// After is the time of the hunt at which the first of them found it.
 	After time.Duration `json:"after"`
 	// Examined is false until the hunt has the smallest scenario, or knows that there is none.
