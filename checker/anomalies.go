@@ -441,13 +441,15 @@ Typical causes: a buffer that is too small or shared by two requests, or a value
 		},
 		{
 			Name: CrashedNode, Title: "Crashed node",
-			About:       "a node exited by itself",
+			About:       "a node exited by itself, or never came back after a restart",
 			Heading:     "A node crashed",
-			Conclusion:  "Nothing had ordered the node to exit.",
+			Conclusion:  "Nothing had ordered the node to stop.",
 			Contradicts: Nothing,
-			More: `The process of a node exited, although no fault ended it. The message has its last log lines, and the run
-directory has its whole log. The verdict is unknown instead if the cause may be a disk or clock fault, an outside
-signal, or a host that ran out of memory or disk space. A scenario allows exits with expect: {exits: [n1]}.`,
+			More: `The process of a node exited, although no fault ended it. Or it was started again after a kill or a power
+loss, and never served again. The message has its last log lines, and the run directory has its whole log. The
+verdict is unknown instead if the cause may be damaged files, a failing disk, a wrong clock, an outside signal, a
+port that is taken, or a host that is busy or out of memory or disk space. A scenario allows exits with
+expect: {exits: [n1]}, and slow starts with ready: {within: 5m}.`,
 		},
 		{
 			Name: StuckFollower, Title: "Stuck follower",

@@ -48,12 +48,23 @@ const mostOfLog = 1 << 20
 // crash matches the line before the stack traces of a Go program that crashed.
 var crash = regexp.MustCompile(`(?m)^(panic: |fatal error: |SIG[A-Z]+: ).*$`)
 
-// LastWords returns the line that best explains why a process exited: the line that names its
-// crash, or otherwise the last one. The log of this process is between the offsets from and to.
+// denied matches a line in which the machine denies a process what it needs. Many programs print a
+// stack trace or a farewell after it, which is shorter than afterDenial bytes.
+var denied = regexp.MustCompile(`(?mi)^.*(address (already )?in use|EADDRINUSE|no space left on device|` +
+	`too many open files|cannot allocate memory|transport endpoint is not connected).*$`)
+
+const afterDenial = 8 << 10
+
+// LastWords returns the line that best explains why a process exited: the line that blames the
+// machine or names its crash, or otherwise the last one. The log of this process is between the
+// offsets from and to.
 func LastWords(log io.ReaderAt, from, to int64) string {
 	text, err := io.ReadAll(io.NewSectionReader(log, max(from, to-mostOfLog), min(to-from, mostOfLog)))
 	if err != nil {
 		return ""
+	}
+	if line := denied.Find(text[max(0, len(text)-afterDenial):]); line != nil {
+		return string(line)
 	}
 	if line := crash.Find(text); line != nil {
 		return string(line)

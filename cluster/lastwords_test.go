@@ -11,8 +11,9 @@ func TestLastWords(t *testing.T) {
 		"":                              "",
 		"started\nthe disk is full\n\n": "the disk is full",
 		"started\npanic: index out of range\n\ngoroutine 1 [running]:\nmain.main()\n": "panic: index out of range",
-		"SIGABRT: abort\nPC=0x495081 m=0\nrax 0x0\n":                                  "SIGABRT: abort",
-		"fatal error: out of memory\n" + strings.Repeat("stack\n", 10_000):            "fatal error: out of memory",
+		"EADDRINUSE\nshut down\n":                                          "EADDRINUSE",
+		"SIGABRT: abort\nPC=0x495081 m=0\nrax 0x0\n":                       "SIGABRT: abort",
+		"fatal error: out of memory\n" + strings.Repeat("stack\n", 10_000): "fatal error: out of memory",
 	} {
 		log = before + log
 		if got := LastWords(strings.NewReader(log), int64(len(before)), int64(len(log))); got != want {

@@ -50,6 +50,10 @@ const Incident = "incident"
 // protocol. Its other answers may be wrong, too, so that the run proves nothing.
 const ClientProtocol = "client-protocol"
 
+// NotBack is the value of an Incident at the end of a run: a fault had started the node again, and
+// it runs, but it still does not serve, although it has had every chance.
+const NotBack = "not-back"
+
 // Interrupted is the F of a Nemesis event that records that the run was ended early. Error says
 // when. Such a run is vacuous at best, because the interesting part may have been still to come.
 const Interrupted = "interrupted"

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -24,6 +25,7 @@ type History struct {
 	Holders    []Holders      // in the order in which they were counted
 	Refusals   []Refusal      // by nodes whose logs were damaged, in order
 	Exits      []Exit         // of nodes, in order, without those that a fault ordered
+	NotBack    []Exit         // the incidents of that name; Words is the end of the node's log
 	Incidents  []string       // what happened to the cluster without an order of the schedule, one line for each cause
 	// BrokenClient is true if one of the incidents is a ClientProtocol.
 	BrokenClient bool
@@ -208,6 +210,11 @@ func (c *collector) add(e *Event) error {
 func (c *collector) fault(e Event) {
 	switch e.F {
 	case Incident:
+		if Text(e.Value) == `"`+NotBack+`"` {
+			_, words, _ := strings.Cut(e.Error, LastLine)
+			c.h.NotBack = append(c.h.NotBack, Exit{Node: e.Node, Text: e.Error, Words: words, At: e.At(), Event: e.Index})
+			return
+		}
 		c.causes.Add(e)
 		c.h.BrokenClient = c.h.BrokenClient || Text(e.Value) == `"`+ClientProtocol+`"`
 		return

@@ -58,6 +58,7 @@ type Env struct {
 	heldTimers ledger[string] // nodes whose election timers are stopped
 	badDisks   ledger[string] // nodes whose disks are full or broken
 	skewed     ledger[string] // nodes whose wall clocks are wrong
+	restarted  ledger[string] // nodes that faults have started again
 	diskFaults ledger[failedDisk]
 	damaged    damages
 	operations namedOperations
@@ -70,6 +71,7 @@ type Env struct {
 // corrects the timer. It does so under the lock of the ledger: otherwise, a fault that ends at this
 // moment could release the timer first, and start would then stop it for good.
 func (e *Env) start(ctx context.Context, node string) error {
+	_ = e.restarted.change([]string{node}, +1, func(_, _ []string) error { return nil })
 	err := e.Cluster.StartNode(ctx, node)
 	if hurt, ok := e.damaged.find(node); ok {
 		var up bool
@@ -101,6 +103,9 @@ func (e *Env) clocks() cluster.WallClocks {
 	}
 	return e.Cluster
 }
+
+// Restarted reports whether a fault has started the node again.
+func (e *Env) Restarted(node string) bool { return len(e.restarted.free([]string{node})) == 0 }
 
 // KeepsDown reports whether a fault keeps the node down. The fault starts the node when it ends.
 func (e *Env) KeepsDown(node string) bool { return len(e.down.free([]string{node})) == 0 }

@@ -3,17 +3,19 @@ package run
 import (
 	"context"
 	"errors"
+	"os"
 	"time"
 
+	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/final"
 	"schism/workload"
 )
 
-// finish undoes the remaining faults and makes the last reads. If ctx ends, so do the waits and the
-// reads. An error comes from writing the history.
-func (r *run) finish(ctx context.Context, process history.Process) error {
-	ctx, cancel := r.patience(ctx)
+// finish undoes the remaining faults and makes the last reads. If asked ends, so do the waits and
+// the reads. An error comes from writing the history.
+func (r *run) finish(asked context.Context, process history.Process) error {
+	ctx, cancel := r.patience(asked)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { r.log.Printf("interrupted; next: check") })()
 	r.restore(ctx)
@@ -22,12 +24,31 @@ func (r *run) finish(ctx context.Context, process history.Process) error {
 		Report: r.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
 		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
 		Dial: r.dial, Timeout: r.s.Workload.Timeout, ValueSize: r.s.Workload.ValueSize,
+		Restarts: final.Restarts{
+			Restarted: r.env.Load().Restarted, AllServed: r.tally.allServed(r.s.Nodes()), Share: processorShare,
+			Disturbed: func() bool { return r.exited.disturbed() || memoryKills() > r.killsBefore },
+			LastWords: r.lastWords,
+		},
 	}
 	err := last.Read(ctx, process)
+	if err == nil {
+		err = last.AwaitRestarted(asked)
+	}
 	if ctx.Err() != nil {
 		err = errors.Join(err, r.recordInterrupt("during the last reads"))
 	}
 	return err
+}
+
+// lastWords returns the line at the end of a node's log that best explains a failure, or "".
+func (r *run) lastWords(node string) string {
+	log, err := os.Open(r.dir.NodeLog(node))
+	if err != nil {
+		return ""
+	}
+	defer log.Close()
+	size := cluster.LogSize(log)
+	return cluster.LastWords(log, max(0, size-maxLine), size)
 }
 
 // afterInterrupt is how long a run that was interrupted before its end still waits for the nodes,

@@ -22,6 +22,7 @@ import (
 func TestMain(m *testing.M) {
 	testenv.MostlyWaiting()
 	memory.Register()
+	processorShare = func() float64 { return 1 }
 	os.Exit(m.Run())
 }
 

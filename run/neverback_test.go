@@ -9,6 +9,8 @@ import (
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/cluster/disk"
+	"schism/internal/testenv"
 	"schism/run/internal/memory"
 )
 
@@ -56,6 +58,78 @@ func TestRun_NodeNeverBack(t *testing.T) {
 				t.Errorf("the log does not name the node: %s, %v", log, err)
 			}
 			wantVerdict(t, outcome.Result, c.want, c.why)
+		})
+	}
+}
+
+// restarting is a cluster in which something happens to a node when a fault starts it again.
+type restarting struct {
+	*memory.Cluster
+	then func(c *memory.Cluster, node string)
+}
+
+func (c restarting) StartNode(ctx context.Context, node string) error {
+	err := c.Cluster.StartNode(ctx, node)
+	c.then(c.Cluster, node)
+	return err
+}
+
+func (restarting) ChangeDisk(context.Context, string, cluster.DiskChange) (string, error) {
+	return "nothing", nil
+}
+
+// A node that does not come back has crashed, unless it may be slow or have another reason.
+func TestRun_CrashedAfterRestart(t *testing.T) {
+	testenv.Need(t, "fuse", disk.Available()) // without it, a run refuses power losses
+	exit := func(c *memory.Cluster, node string) { c.Exit(node, cluster.Exit{Status: "exit status 7"}) }
+	hang := (*memory.Cluster).Hang
+	refuse := (*memory.Cluster).Refuse
+	slow := func(span time.Duration) func(*memory.Cluster, string) {
+		return func(c *memory.Cluster, node string) {
+			c.Hang(node)
+			time.AfterFunc(span, func() { c.Wake(node) })
+		}
+	}
+	const plain, early = "cluster.system=plain-memory", "nemesis=[{at: 1s, for: 1s, kill: n3}]"
+	for name, c := range map[string]struct {
+		then  func(*memory.Cluster, string)
+		set   []string
+		share float64
+		want  checker.Verdict
+		why   string
+	}{
+		"it exits after a power loss": {exit, []string{"nemesis=[{at: 1s, for: 1s, power-loss: n3}]"}, 1,
+			checker.Invalid, "after power-loss n3, 2 times: n3 exited"},
+		"it hangs": {hang, []string{early}, 1, checker.Invalid, "after kill n3, n3 still does not serve"},
+		"it hangs at the end": {hang, []string{plain, "nemesis=[{at: 2s, for: 1s, power-loss: n3}]"}, 1,
+			checker.Invalid, "n3 still does not serve"},
+		"all hang": {hang, []string{plain, "nemesis=[{at: 1s, restart: all}]"}, 1,
+			checker.Invalid, "n1, n2, n3 still does not serve"},
+		"it refuses": {refuse, []string{plain, early}, 1, checker.Invalid, "reads fail"},
+		"it refuses, and may never have served": {refuse, []string{plain, early, "workload.clients=1"}, 1,
+			checker.Valid, ""},
+		"it is slow": {slow(100 * time.Second), []string{plain, early}, 1,
+			checker.Unknown, "not become ready"},
+		"it is slow on a busy machine": {slow(200 * time.Second), []string{plain, early}, 0.5,
+			checker.Unknown, "not become ready"},
+		"it hangs on a very busy machine": {hang, []string{plain, early}, 0.1, checker.Unknown, "very busy"},
+		"another node hangs with it": {func(c *memory.Cluster, node string) { c.Hang(node); c.Hang("n2") },
+			[]string{plain, early}, 1, checker.Unknown, "n2 fails too"},
+		"it hangs after it has served": {func(c *memory.Cluster, node string) {
+			time.AfterFunc(900*time.Millisecond, func() { c.Hang(node) })
+		}, []string{plain, early}, 1, checker.Unknown, "did serve after its restart"},
+	} {
+		virtually(t, name, func(t *testing.T) {
+			defer func(usual func() float64) { processorShare = usual }(processorShare)
+			processorShare = func() float64 { return c.share }
+			o := inMemory(t)
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { return restarting{m, c.then} })
+			outcome, _ := mustRun(t.Context(), t, cutLeader(t, append(c.set, "cluster.nodes=3")...), o)
+			r := outcome.Result
+			if found(r, checker.CrashedNode) {
+				r.Why = append(r.Why, r.Anomalies[0].Message)
+			}
+			wantVerdict(t, r, c.want, c.why)
 		})
 	}
 }

@@ -108,11 +108,13 @@ type tally struct {
 	counts  map[history.Kind]int
 	latency []time.Duration // of the ok operations
 	keys    map[string]bool // that operations used
+	faulted bool            // the first fault has begun
+	served  map[string]bool // the nodes that served a read before it
 }
 
 func newTally(rec *history.Recorder) *tally {
 	return &tally{rec: rec, calls: make(map[history.Process]int64), counts: make(map[history.Kind]int),
-		keys: make(map[string]bool)}
+		keys: make(map[string]bool), served: make(map[string]bool)}
 }
 
 // Record records e and counts it.
@@ -128,6 +130,9 @@ func (t *tally) Record(e history.Event) (history.Event, error) {
 	t.counts[e.Kind]++
 	if e.Kind == history.OK {
 		t.latency = append(t.latency, time.Duration(e.Time-t.calls[e.Process]))
+		if !t.faulted && !t.served[e.Node] && (e.F == history.Dequeue || !history.Changes(e.F, e.Value)) {
+			t.served[e.Node] = true
+		}
 	}
 	delete(t.calls, e.Process)
 	return e, err
@@ -149,6 +154,20 @@ func (t *tally) used() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slices.Sorted(maps.Keys(t.keys))
+}
+
+// fault notes that a fault has begun.
+func (t *tally) fault() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.faulted = true
+}
+
+// allServed reports whether each of these nodes served a read before the first fault.
+func (t *tally) allServed(nodes []string) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return !slices.ContainsFunc(nodes, func(node string) bool { return !t.served[node] })
 }
 
 // second returns the counts since its last call.

@@ -348,14 +348,15 @@ func (r *run) incident(i cluster.Incident) {
 		e.Error += history.LastLine + i.LastLine
 	}
 	e.Error = strictyaml.Mask(e.Error)
+	rec := r.recorder.Load()
+	if rec == nil { // if this matters, the set-up fails, or restore finds the node down
+		r.log.Printf("! %s", e.Error)
+		return
+	}
 	if r.exited.add(i, e) {
 		r.log.Printf("! %s", e.Error)
 	} else {
 		r.log.Quiet("! %s", e.Error) // the result has their number
-	}
-	rec := r.recorder.Load()
-	if rec == nil {
-		return // the set-up fails by itself if this matters
 	}
 	if _, err := rec.Record(e); err != nil {
 		r.log.Printf("! cannot record this incident: %v", err)
@@ -370,7 +371,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	defer func() { err = errors.Join(err, stopListening()) }()
 	faults := &nemesis.Nemesis{
 		Schedule: r.s.Nemesis, Seed: r.s.Seed, Length: r.s.Workload.Duration,
-		Leaders: r.watch, Recorder: viewRecorder{rec, &r.view, r.watch}, Announce: r.log.Event, Env: env,
+		Leaders: r.watch, Recorder: viewRecorder{rec, &r.view, r.watch, r.tally}, Announce: r.log.Event, Env: env,
 	}
 	if err := r.canAsk(); err != nil {
 		return 0, err

@@ -173,6 +173,7 @@ type viewRecorder struct {
 	history *history.Recorder
 	view    *viewState
 	watch   *observer.Observer
+	tally   *tally
 }
 
 // Record records e in the history.
@@ -181,6 +182,7 @@ func (s viewRecorder) Record(e history.Event) (history.Event, error) {
 	s.view.addFault(e)
 	if _, fault := history.FaultOf(e); fault {
 		s.watch.ForgetStandstills()
+		s.tally.fault()
 	}
 	return e, err
 }

@@ -18,6 +18,8 @@ func TestExits(t *testing.T) {
 		return history.FaultLife{F: "fault", ID: 1, Start: from, Active: from, End: to, Healed: to, Text: "the fault",
 			Events: []history.Fault{{ID: 1, Nodes: nodes, Effects: history.On(nodes, effect)}}}
 	}
+	halfDone := life(1, 2, history.PowerLost, "n1")
+	halfDone.Active = -1
 	for _, c := range []struct {
 		name    string
 		exit    history.Exit
@@ -40,8 +42,14 @@ func TestExits(t *testing.T) {
 		{"liveness probe", history.Exit{Excuse: "a probe failed"}, history.FaultLife{}, nil, checker.Unknown, "a probe"},
 		{"full disk of the machine", history.Exit{Words: "write: no space left on device"}, history.FaultLife{}, nil,
 			checker.Unknown, "no space left"},
-		{"after a power loss", history.Exit{Words: panicked}, life(1, 2, history.PowerLost, "n1"), nil, checker.Unknown,
+		{"after a power loss", history.Exit{Words: panicked}, life(1, 2, history.PowerLost, "n1"), nil, checker.Invalid,
+			panicked},
+		{"after a power loss that failed", history.Exit{Words: panicked}, halfDone, nil, checker.Unknown,
 			"fault n1 may be the cause"},
+		{"after damage", history.Exit{Words: panicked}, life(1, 2, history.Damaged, "n1"), nil, checker.Unknown,
+			"fault n1 may be the cause"},
+		{"port taken", history.Exit{Words: "bind: Address already in use"}, life(1, 2, history.PowerLost, "n1"), nil,
+			checker.Unknown, "the machine may be the cause"},
 		{"after a power loss of another node", history.Exit{Words: panicked}, life(1, 2, history.PowerLost, "n2"), nil,
 			checker.Invalid, panicked},
 		{"before a power loss", history.Exit{Words: panicked}, life(200, 300, history.PowerLost, "n1"), nil,

@@ -13,8 +13,9 @@ import (
 	"schism/history"
 )
 
-// Exits finds crashed-node: a node that exited by itself. Every history gets this check. An exit
-// for which the node had a reason that is not a bug is an incident instead.
+// Exits finds crashed-node: a node that exited by itself, or that never served again after a fault
+// had restarted it. Every history gets this check. If the node had a reason that is not a bug, that
+// is an incident instead.
 type Exits struct {
 	Allowed []string // nodes that may exit
 }
@@ -24,49 +25,113 @@ func (Exits) Name() string { return "exits" }
 
 // Check returns at most one anomaly, with all nodes that crashed.
 func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
-	var crashes history.Causes
-	var events []int64
-	var first time.Duration
-	for _, x := range h.Exits {
-		if !slices.Contains(c.Allowed, x.Node) && excuse(h, x) == "" {
-			crashes.Add(history.Event{Node: x.Node, Error: x.Text})
-			if len(events) == 0 {
-				first = x.At
-			}
-			events = append(events, x.Event)
-		}
-	}
-	if len(events) == 0 {
+	crashed, _ := c.sort(h)
+	if len(crashed) == 0 {
 		return checker.Check{Name: c.Name(), Verdict: checker.Valid, Message: "No node crashed."}
 	}
-	when := "at " + checker.ShowTime(first)
+	var crashes history.Causes
+	var events []int64
+	for _, x := range crashed {
+		crashes.Add(history.Event{Node: x.Node, Error: x.Text})
+		events = append(events, x.Event)
+	}
+	first := crashed[0]
+	when := "at " + checker.ShowTime(first.At)
 	if len(events) > 1 {
-		when = "from " + checker.ShowTime(first) + " on"
+		when = "from " + checker.ShowTime(first.At) + " on"
+	}
+	if f := lastRestart(h, first); f != nil {
+		when += ", after " + checker.FaultText(f)
+	}
+	proof := "no fault had ordered it, or had damaged its files, broken its disk or changed its clock, and no " +
+		"signal came from outside."
+	if len(h.Exits) == 0 {
+		proof = "it was ready when the run began, and served no client after its restart. All faults were over, and " +
+			"it had twice the time that a node may take to start."
 	}
 	return checker.Check{Name: c.Name(), Verdict: checker.Invalid, Message: "A node crashed.",
 		Anomalies: []checker.Anomaly{{
-			Name: checker.CrashedNode, Ops: []int64{}, Focus: -1, Events: events,
+			Name: checker.CrashedNode, Ops: []int64{}, Focus: -1, Events: events, Proof: proof,
 			Message: fmt.Sprintf("Crashed node: %s, %s.", when, strings.Join(crashes.Strings(), "; ")),
-			Proof:   "no fault had ordered it or touched the disk or clock of the node, and no signal came from outside.",
 		}}}
 }
 
 // Incidents returns what happened to the cluster without an order of the schedule and without a
 // proof that the system is to blame.
 func (c Exits) Incidents(h *history.History) []string {
-	var excused history.Causes
-	for _, x := range h.Exits {
-		if why := excuse(h, x); why != "" && !slices.Contains(c.Allowed, x.Node) {
+	_, excused := c.sort(h)
+	return slices.Concat(h.Incidents, excused.Strings())
+}
+
+// sort separates the nodes that crashed from those that have an excuse.
+func (c Exits) sort(h *history.History) (crashed []history.Exit, excused history.Causes) {
+	add := func(x history.Exit, why string) {
+		if why == "" {
+			crashed = append(crashed, x)
+		} else {
 			excused.Add(history.Event{Node: x.Node, Error: x.Text + "; " + why})
 		}
 	}
-	return slices.Concat(h.Incidents, excused.Strings())
+	for _, x := range h.Exits {
+		if !slices.Contains(c.Allowed, x.Node) {
+			add(x, excuse(h, x))
+		}
+	}
+	for _, x := range h.NotBack {
+		if slices.Contains(c.Allowed, x.Node) { // its state is missing, so the run cannot be valid
+			add(x, "the scenario allows it to crash")
+		} else {
+			add(x, excuseNotBack(h, x))
+		}
+	}
+	return crashed, excused
+}
+
+// lastRestart returns the last fault that had started the node again by then, or nil.
+func lastRestart(h *history.History, x history.Exit) (last *history.FaultLife) {
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		restarted := f.Resolved().Effects.Any(history.Down, history.Restarted, history.Crashed)
+		if f.End >= 0 && f.End <= x.At && slices.Contains(restarted, x.Node) && (last == nil || f.End > last.End) {
+			last = f
+		}
+	}
+	return last
+}
+
+// excuseNotBack returns why a node may not serve without a bug, or nothing if only a bug explains
+// it. A node may wait for the others, so their excuses count too.
+func excuseNotBack(h *history.History, x history.Exit) string {
+	restart := lastRestart(h, x)
+	switch {
+	case len(h.Exits)+len(h.Refusals) > 0:
+		return "it may wait for a node that has exited"
+	case restart == nil:
+		return "it was neither killed nor restarted"
+	case slices.ContainsFunc(h.Operations, func(o history.Operation) bool {
+		return o.Node == x.Node && o.Outcome == history.OK && o.CallTime > restart.End
+	}):
+		return "it did serve after its restart"
+	}
+	for i := range h.Faults {
+		if f := &h.Faults[i]; f.ActiveAt(x.At) {
+			return checker.FaultText(f) + " may still be active"
+		} else if len(f.Resolved().Effects[history.Commanded]) > 0 && !f.Missed() {
+			return checker.FaultText(f) + " may be the cause" // it may have removed the node from the cluster
+		}
+	}
+	for _, x.Node = range append(slices.Clip(h.Header.Nodes), x.Node) {
+		if why := excuse(h, x); why != "" {
+			return why
+		}
+	}
+	return ""
 }
 
 // scarce matches the last words of a process that the machine left without a resource.
 var scarce = regexp.MustCompile(`(?i)no space left|disk (is )?full|disk fail|quota exceeded|read-only file system|` +
 	`(input/output|i/o|disk) error|out of memory|cannot allocate memory|too many open files|` +
-	`resource temporarily unavailable`)
+	`resource temporarily unavailable|address (already )?in use|EADDRINUSE|transport endpoint is not connected`)
 
 // outside are the signals that other processes and the kernel send to end a process.
 var outside = []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP}
@@ -93,8 +158,11 @@ func excuse(h *history.History, x history.Exit) string {
 			continue
 		}
 		effects := f.Resolved().Effects
-		// What a power loss or a damaged file leaves behind can show much later.
-		harmed := effects.Any(history.PowerLost, history.Damaged, history.DiskFailed, history.ClockWrong)
+		// What these faults leave behind can show much later.
+		harmed := effects.Any(history.Damaged, history.DiskFailed, history.ClockWrong)
+		if f.Active < 0 { // a node must survive a power loss, but not one that schism left half done
+			harmed = append(harmed, effects[history.PowerLost]...)
+		}
 		recent := f.ActiveBetween(x.At-aftermath, x.At)
 		if recent {
 			harmed = append(harmed, effects.Any(history.DiskSlow, history.Crashed)...)

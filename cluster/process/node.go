@@ -40,11 +40,12 @@ type node struct {
 
 // exitError means that a node exited while it was starting.
 type exitError struct {
-	node, status, log string
+	node, log string
+	exit      cluster.Exit
 }
 
 func (e *exitError) Error() string {
-	return fmt.Sprintf("node %s exited during startup: %s; last lines of its log:%s", e.node, e.status, e.log)
+	return fmt.Sprintf("node %s exited during startup: %s; last lines of its log:%s", e.node, e.exit.Status, e.log)
 }
 
 // portTaken guesses from the node's log: there is no other sign.
@@ -94,7 +95,7 @@ func (n *node) tryStart(ctx context.Context, ready func(context.Context, *proc) 
 	if p.expect(false) {
 		return err
 	}
-	return &exitError{node: n.name, status: p.cmd.ProcessState.String(), log: excerpt(n.log, p.logged, cluster.LastLines)}
+	return &exitError{node: n.name, exit: n.exit(p), log: excerpt(n.log, p.logged, cluster.LastLines)}
 }
 
 // fork starts the process.
@@ -127,14 +128,19 @@ func (n *node) reap(p *proc) {
 	surprise := p.reap(n.holdPorts)
 	_ = n.cluster.watchdog.Remove(p.pid()) // if the watchdog is dead, the next start reports it
 	if surprise {
-		exit := cluster.Exit{Status: p.cmd.ProcessState.String(), Words: excerpt(n.log, p.logged, cluster.LastWords)}
-		if status, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-			exit.Signal = int(status.Signal())
-		} else {
-			exit.Signal = cluster.SignalOf(p.cmd.ProcessState.ExitCode())
-		}
-		n.cluster.spec.Report(exit.Incident(n.name))
+		n.cluster.spec.Report(n.exit(p).Incident(n.name))
 	}
+}
+
+// exit says how a process of the node has ended.
+func (n *node) exit(p *proc) cluster.Exit {
+	exit := cluster.Exit{Status: p.cmd.ProcessState.String(), Words: excerpt(n.log, p.logged, cluster.LastWords)}
+	if status, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+		exit.Signal = int(status.Signal())
+	} else {
+		exit.Signal = cluster.SignalOf(p.cmd.ProcessState.ExitCode())
+	}
+	return exit
 }
 
 // holdPorts reserves the ports of a node that is down. If another program already took one, the

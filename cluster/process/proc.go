@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"sync"
 	"syscall"
 	"time"
 
 	"schism/cluster"
+	"schism/cluster/wallclock"
 )
 
 // proc is one process of a node, from its start until it is reaped.
@@ -85,10 +87,20 @@ func (p *proc) signal(s syscall.Signal) error {
 	return syscall.Kill(-p.pid(), s)
 }
 
-// kill returns when the process is reaped.
+// kill returns when the process is reaped, and its descendants have ended too. Some leave the
+// group, as those of PostgreSQL do. They would go on, and hold locks that the next start needs.
 func (p *proc) kill(ctx context.Context) error {
 	if !p.expect(true) {
 		return nil
+	}
+	var family []int
+	if p.signal(syscall.SIGSTOP) == nil { // its children stay its children while they are listed
+		family, _ = (&wallclock.Family{Root: p.pid()}).List() // only Linux lists them
+	}
+	for _, pid := range family {
+		if pid != p.pid() {
+			_ = syscall.Kill(pid, syscall.SIGKILL) // it may have ended
+		}
 	}
 	// Without a process, it has ended by itself and is just being reaped.
 	if err := p.signal(syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) && !p.gone() {
@@ -96,10 +108,26 @@ func (p *proc) kill(ctx context.Context) error {
 	}
 	select {
 	case <-p.exited:
-		return nil
 	case <-ctx.Done():
 		return fmt.Errorf("process %d did not end after SIGKILL: %w", p.pid(), ctx.Err())
 	}
+	for _, pid := range family {
+		for holdsFiles(pid) {
+			if ctx.Err() != nil {
+				return fmt.Errorf("its child %d did not end after SIGKILL: %w", pid, ctx.Err())
+			}
+			time.Sleep(time.Millisecond)
+		}
+	}
+	return nil
+}
+
+// holdsFiles reports whether a process has a thread that has not ended. One that looks like a
+// zombie may still have others.
+func holdsFiles(pid int) bool {
+	threads, _ := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
+	state, err := processState(pid)
+	return len(threads) > 1 || err == nil && state != cluster.Stopped
 }
 
 // await polls until the operating system reports the wanted state.

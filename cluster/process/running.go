@@ -51,7 +51,11 @@ func (c *running) StartNode(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
-	return n.start(ctx, n.settled)
+	err = n.start(ctx, n.settled)
+	if early := (*exitError)(nil); errors.As(err, &early) { // it is an exit like any later one
+		c.spec.Report(early.exit.Incident(node))
+	}
+	return err
 }
 
 func (c *running) KillNode(ctx context.Context, node string) error {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/clock"
 	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/observer"
@@ -45,6 +46,12 @@ type Reader struct {
 	Dial      func(node string) workload.Client
 	Timeout   time.Duration // of one operation
 	ValueSize int
+
+	Restarts
+
+	began  time.Time       // of Read, on the clock of the run
+	free   history.Process // the first number that no read has used
+	served map[string]bool // the nodes that have answered a read
 }
 
 func (r *Reader) node(name string) cluster.Node {
@@ -56,6 +63,7 @@ func (r *Reader) node(name string) cluster.Node {
 // recover, that is recorded and is not an error: the checkers decide what they still can. If ctx
 // ends, so do the waits and the reads. An error comes from writing the history.
 func (r *Reader) Read(ctx context.Context, process history.Process) error {
+	r.free, r.began = process, clock.Now(ctx)
 	alive, cancel := context.WithCancelCause(ctx) // ends when the majority is lost: nothing starts nodes from here on
 	defer cancel(nil)
 	go wait.Once(alive, func() bool { return r.QuorumLost(alive) }, func() { cancel(errTooFewLeft) })
@@ -103,9 +111,9 @@ func cutShort(ctx context.Context) bool {
 	return ctx.Err() != nil && !errors.Is(context.Cause(ctx), errTooFewLeft)
 }
 
-// notReady is the incident of a cluster that does not serve, although all faults are over. Nothing
+// NotReady is the incident of a cluster that does not serve, although all faults are over. Nothing
 // is known about its data.
-const notReady cluster.IncidentKind = "not-ready"
+const NotReady cluster.IncidentKind = "not-ready"
 
 // readyAgain waits until the cluster is as ready as it was when the run began.
 func (r *Reader) readyAgain(ctx context.Context) {
@@ -120,7 +128,7 @@ func (r *Reader) readyAgain(ctx context.Context) {
 	}
 	if err != nil {
 		what := "the cluster did not become ready again after the last fault: " + err.Error()
-		r.Report(cluster.Incident{Kind: notReady, What: what})
+		r.Report(cluster.Incident{Kind: NotReady, What: what})
 		return
 	}
 	r.Log.Event("after the last fault %s", state)
@@ -156,7 +164,7 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 			if exited {
 				what = "cannot agree with the other nodes: " + observer.ErrGone.Error()
 			}
-			r.Report(cluster.Incident{Node: node, Kind: notReady, What: what})
+			r.Report(cluster.Incident{Node: node, Kind: NotReady, What: what})
 			return false
 		}
 	}
@@ -261,6 +269,7 @@ func (r *Reader) finalState(
 	default:
 		e.Kind, e.Value = history.OK, history.Encode(state)
 	}
+	r.note(p, node, e.Kind)
 	_, err = r.Recorder.Record(e)
 	return state, e.Kind == history.OK, err
 }
@@ -269,6 +278,6 @@ func (r *Reader) finalState(
 // empty.
 func (r *Reader) notLookedAt(missing string) {
 	if missing != "" {
-		r.Report(cluster.Incident{Kind: notReady, What: missing})
+		r.Report(cluster.Incident{Kind: NotReady, What: missing})
 	}
 }

@@ -154,7 +154,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 
 // ask reads a key through a node. An answer is in time even if it is a refusal.
 func (l *looker) ask(ctx context.Context, node, key string) (a workload.Answer, inTime bool, err error) {
-	a, took, err := l.finalLook(ctx, l.clients, node, l.process, l.Kind.Look(key))
+	a, took, err := l.finalLook(ctx, l.clients, node, l.process, l.Kind.Look(key), l.Timeout)
 	l.process++
 	inTime = a.Kind == history.OK || took < l.Timeout
 	l.heard[node] = l.heard[node] || inTime
@@ -189,6 +189,7 @@ func (r *Reader) lacking() []string {
 // count the start of a new client.
 func (r *Reader) finalLook(
 	ctx context.Context, clients map[string]workload.Client, node string, p history.Process, op workload.Op,
+	timeout time.Duration,
 ) (a workload.Answer, took time.Duration, err error) {
 	if clients[node] == nil {
 		clients[node] = r.Dial(node)
@@ -196,8 +197,9 @@ func (r *Reader) finalLook(
 	workload.Prepare(ctx, clients[node])
 	op.Model, op.Size = r.Kind.Model, r.ValueSize
 	began := time.Now()
-	a, err = workload.Do(r.Recorder, clients[node], p, node, op, r.Timeout)
+	a, err = workload.Do(r.Recorder, clients[node], p, node, op, timeout)
 	took = time.Since(began)
+	r.note(p, node, a.Kind)
 	if d, ok := r.Generator.(workload.Deliverer); ok {
 		d.Done(op, a)
 	}

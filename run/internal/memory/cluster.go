@@ -109,8 +109,14 @@ func (c *Cluster) Exit(name string, how cluster.Exit) {
 	c.spec.Report(how.Incident(name))
 }
 
-// Hang makes a node silent for good, although it runs.
+// Hang makes a node silent, although it runs.
 func (c *Cluster) Hang(name string) { c.with(func() { c.nodes[name].hangs = true }) }
+
+// Wake ends what Hang began.
+func (c *Cluster) Wake(name string) { c.with(func() { c.nodes[name].hangs = false }) }
+
+// Refuse makes a node refuse all operations of clients, although it is ready.
+func (c *Cluster) Refuse(name string) { c.with(func() { c.nodes[name].refuses = true }) }
 
 func (c *Cluster) set(name string, s cluster.State) { c.with(func() { c.nodes[name].state = s }) }
 

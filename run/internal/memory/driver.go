@@ -24,6 +24,8 @@ func (client) Close() {}
 func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 	err := ask(ctx, cl.to, func(c *Cluster, n *node) {
 		switch {
+		case n.refuses:
+			a = workload.Answer{Kind: history.Fail, Error: "still loading"}
 		case c.served(cl.to.Name):
 			a = c.execute(op)
 		case op.F == history.Read && c.has(staleReads):

@@ -36,6 +36,7 @@ type entry struct {
 type node struct {
 	state   cluster.State
 	hangs   bool
+	refuses bool
 	term    uint64
 	leader  string
 	deposed bool

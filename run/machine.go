@@ -3,6 +3,7 @@ package run
 import (
 	"bytes"
 	"os"
+	"runtime"
 	"strconv"
 )
 
@@ -20,4 +21,14 @@ func memoryKills() int64 {
 		return 0
 	}
 	return n
+}
+
+// processorShare returns the share of a processor that a busy process gets on this machine: 1 if it
+// is idle, or if the kernel does not say. Processes that wait for a disk count as load too. Tests
+// in virtual time replace it.
+var processorShare = func() float64 {
+	text, _ := os.ReadFile("/proc/loadavg")
+	first, _, _ := bytes.Cut(text, []byte(" "))
+	load, _ := strconv.ParseFloat(string(first), 64)
+	return 1 / max(1, load/float64(runtime.NumCPU()))
 }
