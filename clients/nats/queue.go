@@ -30,6 +30,9 @@ const (
 // too.
 func (c *client) dequeue(ctx context.Context, op workload.Op) workload.Answer {
 	m, err := c.next(ctx, op.Key)
+	if err == nil && m.Header.Get(statusHeader) == "" && m.Subject != subject(op.Key) {
+		err = fmt.Errorf("a late message of %s came in place of the answer", m.Subject)
+	}
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		if s, failure := c.find(ctx); s == nil && failure == nil { // lost with all its messages
 			return workload.Answer{Kind: history.OK, Value: history.Nil}
@@ -37,6 +40,8 @@ func (c *client) dequeue(ctx context.Context, op workload.Op) workload.Answer {
 	}
 	if err != nil {
 		delete(c.consumes, op.Key) // the servers may have lost it
+		// A message may still come. It does not name its request: the library gives it to the next one.
+		c.Close()
 		return workload.Answer{Kind: history.Fail, Error: clients.Reason(ctx, err)}
 	}
 	switch status := m.Header.Get(statusHeader); status {
