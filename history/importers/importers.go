@@ -25,12 +25,14 @@ type Format struct {
 	Read func(in io.Reader, m Model) (*Import, error)
 }
 
+const ownFormat = "schism"
+
 // Formats returns all formats. To add one, write a file and add a line here.
 func Formats() []Format {
 	return []Format{
-		{"schism", "history.jsonl of a run directory", isSchism, readSchism},
+		{ownFormat, "history.jsonl of a run directory", isSchism, readSchism},
 		{"jepsen-edn", "Jepsen's history.edn", isJepsenEDN, readJepsenEDN},
-		{"jepsen-log", "Jepsen's history.txt, or the lines of jepsen.util in jepsen.log", isJepsenLog, readJepsenLog},
+		{"jepsen-log", "Jepsen's history.txt, its jepsen.log, or its output on a terminal", isJepsenLog, readJepsenLog},
 		{"jepsen-json", "the same events in JSON, as elle-cli reads them", isJSON, readJSON},
 		{"porcupine", "a []porcupine.Operation in JSON, for key-value stores and registers", isPorcupine, readPorcupine},
 		{"porcupine-kv", "the key-value logs of Porcupine's tests", isPorcupineKV, readPorcupineKV},
@@ -128,13 +130,17 @@ const headSize = 64 << 10
 // operations must belong to m. If m has no name, the model is the one that the file names; only our
 // own format does so. The header of the returned history has the model.
 func Read(in io.Reader, format string, m Model) (*Import, error) {
-	text, err := unpack(in)
+	file := sectionOf(in)
+	text, err := unpack(in, maxText)
 	if err != nil {
 		return nil, err
 	}
 	f, err := choose(text, format)
 	if err != nil {
 		return nil, err
+	}
+	if file != nil && file.Size() > maxText && f.Name != ownFormat { // before it fills the memory
+		return nil, tooLarge(maxText)
 	}
 	imported, err := f.Read(text, m)
 	if err != nil {
@@ -194,7 +200,7 @@ func readAll(in io.Reader) ([]byte, error) {
 		return nil, err
 	}
 	if len(text) > maxText {
-		return nil, fmt.Errorf("the file is larger than %d bytes, the limit for this format", maxText)
+		return nil, tooLarge(maxText)
 	}
 	return text, nil
 }

@@ -10,53 +10,58 @@ import (
 	"schism/history"
 )
 
-// logHead matches the beginning of a log line: an optional time, a level, an optional thread, a
-// logger, and the separator before the message. Jepsen has used two patterns:
+// In a log, each event has a prefix. Its pattern depends on Jepsen's version, on the test's own
+// settings, and on what has collected the output:
 //
 //	INFO  jepsen.util - 3	:invoke	:read	nil
 //	2019-03-01 12:00:00,123{GMT}	INFO	[jepsen worker 3] jepsen.util: 3	:invoke	:read	nil
-var logHead = regexp.MustCompile(`^(?:\d[\d-]*[ ` +
-	`T][^\s]+\s+)?(?:TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\s+(?:\[[^\]]*\]\s+)?([\w.$-]+)(?: -|:)\s+`)
+//	control | INFO [2026-03-01 12:00:00,123] jepsen worker 3 - jepsen.print 3	:invoke	:read	nil
+//
+// Each of these layouts matches a line with an event. Its group is the beginning of the event.
+var (
+	// bare is Jepsen's history.txt, which has no prefixes.
+	bare = regexp.MustCompile(`^((?:\d+|:nemesis)\s+:)`)
+	// byLogger has the name of Jepsen's logger at the end of the prefix. That also logs other things.
+	byLogger = regexp.MustCompile(`jepsen\.(?:util|print)(?::\d+|\x1b\[[\d;]*m|\W)*?\s((?:\d+|:nemesis)\s+:)`)
+	// byType has any other prefix.
+	byType = regexp.MustCompile(`\s((?:\d+|:nemesis)\s+:(?:invoke|ok|fail|info)\s+:)`)
+)
 
-// operation matches the beginning of an event's message. jepsen.util also logs other things.
-var operation = regexp.MustCompile(`^(?:\d+|:nemesis)\s+:`)
+// logHead matches the prefix of any message: a level, and then the name of a logger.
+var logHead = regexp.MustCompile(`(?:TRACE|DEBUG|INFO|WARN|ERROR|FATAL)` +
+	`(?:\s+(?:\[[^\]]*\]\s+)?[\w$-]+(?: -|:)\s|\b.*?[a-z]\.[a-z][\w.$-]*[^\w.$-])`)
 
-const operations = "jepsen.util"
+// tornEvent matches what is left of an event that has lost its beginning.
+var tornEvent = regexp.MustCompile(`:(?:invoke|ok|fail|info)\t`)
 
 // maxHead limits the beginning of a line in bytes. No real one is longer.
 const maxHead = 300
 
-// isBare reports whether a text is Jepsen's history.txt, in which each line is only the message.
-func isBare(text []byte) bool { return operation.Match(bytes.TrimLeft(text, blank)) }
+func headOf(line []byte) []byte { return line[:min(len(line), maxHead)] }
 
-// message finds the message of a log line. head reports whether the line begins like a log line,
-// and ours whether it is an event.
-func message(line []byte, bare bool) (at int, head, ours bool) {
-	if bare {
-		ours = operation.Match(line)
-		return 0, ours, ours
+// layoutOf returns the layout of the events in a text, or nil if it has none.
+func layoutOf(text []byte) *regexp.Regexp {
+	if bare.Match(headOf(bytes.TrimLeft(text, blank))) {
+		return bare
 	}
-	m := logHead.FindSubmatchIndex(line[:min(len(line), maxHead)])
-	if m == nil {
-		return 0, false, false
-	}
-	return m[1], true, string(line[m[2]:m[3]]) == operations && operation.Match(line[m[1]:])
-}
-
-// isJepsenLog looks for an event in the lines of head.
-func isJepsenLog(head []byte) bool {
-	bare := isBare(head)
-	for line := range bytes.Lines(head) {
-		if _, _, ours := message(line, bare); ours {
-			return true
+	for _, layout := range []*regexp.Regexp{byLogger, byType} {
+		for line := range bytes.Lines(text) {
+			if layout.Match(headOf(line)) {
+				return layout
+			}
 		}
 	}
-	return false
+	return nil
+}
+
+// isJepsenLog looks for an event in the lines of head. The errors in other formats may quote one.
+func isJepsenLog(head []byte) bool {
+	return layoutOf(head) != nil && !isSchism(head) && !isJepsenEDN(head) && !isPorcupineKV(head) && !isJSON(head)
 }
 
 // readJepsenLog reads the events in a log. It counts the lines of other loggers, together with
 // their continuation lines, such as those of a stack trace. After an event, a continuation line is
-// an error, because it may be a part of an event that was torn apart.
+// a part of its error. If it has none, the line may be a part of an event that was torn apart.
 func readJepsenLog(in io.Reader, m Model) (*Import, error) {
 	if m.Name == "" {
 		return nil, errNoModel
@@ -65,31 +70,43 @@ func readJepsenLog(in io.Reader, m Model) (*Import, error) {
 	if err != nil {
 		return nil, err
 	}
+	layout := layoutOf(text)
 	var all []event
-	others, foreign, bare := 0, false, isBare(text)
+	others := 0
+	foreign := layout != nil && layout != bare // build tools print lines before the log begins
+	reason := -1                               // where the last event's error begins, if it may go on
+	if layout == nil {
+		layout = byLogger
+	}
+	endReason := func(end int) {
+		if reason >= 0 {
+			all[len(all)-1].err, reason = foreignReason(string(bytes.TrimSpace(text[reason:end]))), -1
+		}
+	}
 	for start := 0; start < len(text); {
 		line := firstLine(text[start:])
-		at, head, ours := message(line, bare)
-		switch {
+		switch at := layout.FindSubmatchIndex(headOf(line)); {
 		case len(line) > maxEvent:
 			return nil, inLine(text, failAt(start, "the line is longer than %d bytes", maxEvent))
-		case ours:
-			e, err := logged(text[:start+len(line)], start+at)
-			if err != nil {
+		case at != nil:
+			endReason(start)
+			var e event
+			if e, reason, err = logged(text[:start+len(line)], start+at[2]); err != nil {
 				return nil, inLine(text, err)
 			}
-			all = append(all, e)
+			all, foreign = append(all, e), false
 		case len(bytes.TrimSpace(line)) == 0:
-		case !head && !foreign:
-			return nil, inLine(text, failAt(start, "%.60q is not a line of a Jepsen log", line))
-		default:
+		case layout != bare && logHead.Match(headOf(line)):
+			endReason(start)
+			others, foreign = others+1, true
+		case foreign && (len(all) > 0 || !tornEvent.Match(line)): // a report may quote events
 			others++
-		}
-		if head {
-			foreign = !ours
+		case reason < 0 || tornEvent.Match(line):
+			return nil, inLine(text, failAt(start, "%.60q is not a line of a Jepsen log", line))
 		}
 		start += len(line) + 1
 	}
+	endReason(len(text))
 	cut := len(all) > 0 && !delimits(text[len(text)-1]) && all[len(all)-1].at > bytes.LastIndexByte(text, '\n') &&
 		mayGoOn(all)
 	if cut {
@@ -123,28 +140,28 @@ func mayGoOn(all []event) bool {
 	return true
 }
 
-// logged reads the event at the end of a text: process, type, operation, value, and possibly the
-// reason for a failure as free text. It ignores the content of nemesis events.
-func logged(text []byte, at int) (event, error) {
+// logged reads the event at the end of a text: process, type, operation and value. The reason for a
+// failure may follow as free text; reason is its offset, or -1. The content of nemesis events is
+// ignored, so all of it counts as such text.
+func logged(text []byte, at int) (e event, reason int, err error) {
 	if text[at] == ':' {
-		return event{at: at, process: history.Nemesis, time: -1, index: -1}, nil
+		return event{at: at, process: history.Nemesis, time: -1, index: -1}, len(text), nil
 	}
 	r := &ednReader{text: text, pos: at}
 	var forms [4]form
 	for i := range forms {
-		var err error
 		if forms[i], err = r.form(1, at); err != nil {
-			return event{}, err
+			return event{}, -1, err
 		}
 	}
-	e, err := (&fields{process: &forms[0], kind: &forms[1], f: &forms[2], value: &forms[3]}).event(at)
-	if rest := bytes.TrimSpace(text[r.pos:]); err == nil && len(rest) > 0 {
-		switch e.kind {
-		case history.Fail, history.Info:
-			e.err = foreignReason(string(rest))
-		default:
-			return e, failAt(r.pos, "unexpected text after the value: %.40q", rest)
-		}
+	e, err = (&fields{process: &forms[0], kind: &forms[1], f: &forms[2], value: &forms[3]}).event(at)
+	rest := bytes.TrimSpace(text[r.pos:])
+	switch failed := e.kind == history.Fail || e.kind == history.Info; {
+	case err != nil:
+	case failed && (len(rest) > 0 || bytes.HasPrefix(text[r.pos:], []byte("\t"))):
+		return e, r.pos, nil
+	case len(rest) > 0:
+		err = failAt(r.pos, "unexpected text after the value: %.40q", rest)
 	}
-	return e, err
+	return e, -1, err
 }

@@ -52,7 +52,8 @@ func Models() []Model {
 	}
 	read, write, add := op(history.Read, Returns), op(history.Write, Takes), op(history.Append, Takes)
 	queue := []Op{op(history.Enqueue, Takes), op(history.Dequeue, Returns)}
-	elements := []Op{op(history.Read, Lists), op(history.Add, Takes), add}
+	// Maelstrom broadcasts the elements of a set.
+	elements := []Op{op(history.Read, Lists), {F: history.Add, Value: Takes, Also: []string{"broadcast"}}, add}
 	return []Model{
 		{history.ModelRegister, "register", []Op{read, write}},
 		{history.ModelCASRegister, "register", []Op{read, write, op(history.CAS, Changes)}},
@@ -88,7 +89,7 @@ func (m Model) nameOperations(events []event) error {
 	for i := range events {
 		e := &events[i]
 		at := slices.IndexFunc(m.Ops, func(op Op) bool {
-			return transacts && slices.Contains(op.Also, e.f) || e.f == "" && len(m.Ops) == 1
+			return (transacts || op.Value != Transacts) && slices.Contains(op.Also, e.f) || e.f == "" && len(m.Ops) == 1
 		})
 		switch {
 		case !e.process.IsClient():
@@ -146,7 +147,8 @@ func (m Model) op(f string) (Op, error) {
 		fs = append(fs, o.F)
 	}
 	for _, other := range Models() {
-		if slices.ContainsFunc(other.Ops, func(o Op) bool { return o.F == f }) {
+		has := func(o Op) bool { return o.F == f || o.Value != Transacts && slices.Contains(o.Also, f) }
+		if slices.ContainsFunc(other.Ops, has) {
 			others = append(others, other.Name)
 		}
 	}

@@ -68,12 +68,46 @@ func TestUnpack(t *testing.T) {
 
 // A small file that unpacks to a huge one is rejected before it fills the memory.
 func TestUnpack_Bomb(t *testing.T) {
-	const limit = 100
-	for size, refused := range map[int]bool{limit: false, limit + 1: true, 1 << 20: true} {
-		in := &unpacked{in: bytes.NewReader(make([]byte, size)), left: limit}
-		got, err := io.ReadAll(in)
-		if len(got) > limit || refused != (err != nil) {
-			t.Errorf("read %d of %d bytes, error %v; want an error: %v", len(got), size, err, refused)
+	const limit = 1000
+	zeros := func(n int) []byte { return pack(t, make([]byte, n)) }
+	for name, c := range map[string]struct {
+		packed  []byte
+		refused bool
+	}{
+		"at the limit":      {zeros(limit), false},
+		"one more":          {zeros(limit + 1), true},
+		"a small last part": {append(zeros(1<<20), zeros(1)...), true},
+	} {
+		for _, in := range []io.Reader{bytes.NewReader(c.packed), bytes.NewBuffer(c.packed)} { // a file and a pipe
+			text, err := unpack(in, limit)
+			if c.refused {
+				if err == nil || !strings.Contains(err.Error(), "larger than the limit") {
+					t.Errorf("%s, %T: error %v", name, in, err)
+				}
+			} else if err != nil {
+				t.Errorf("%s, %T: %v", name, in, err)
+			} else if got, err := io.ReadAll(text); len(got) != limit || err != nil {
+				t.Errorf("%s, %T: read %d bytes, error %v", name, in, len(got), err)
+			}
 		}
+	}
+}
+
+// A plain file that is too large is rejected by its size, before it is read.
+func TestRead_TooLarge(t *testing.T) {
+	file, err := os.Create(filepath.Join(t.TempDir(), "history.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	if _, err := file.WriteAt([]byte("0\t:invoke\t:read\tnil\n"), 0); err != nil {
+		t.Fatal(err)
+	}
+	if err := file.Truncate(maxText + 1); err != nil { // takes no space
+		t.Fatal(err)
+	}
+	_, err = Read(file, "", model(t, "register"))
+	if read, _ := file.Seek(0, io.SeekCurrent); err == nil || read > headSize {
+		t.Errorf("read %d bytes, error %v", read, err)
 	}
 }
