@@ -20,6 +20,8 @@ func TestExits(t *testing.T) {
 	}
 	halfDone := life(1, 2, history.PowerLost, "n1")
 	halfDone.Active = -1
+	unused := halfDone
+	unused.Proof = []string{"could not be applied: n1: the node has written nothing to its disk"}
 	for _, c := range []struct {
 		name    string
 		exit    history.Exit
@@ -46,6 +48,7 @@ func TestExits(t *testing.T) {
 			panicked},
 		{"after a power loss that failed", history.Exit{Words: panicked}, halfDone, nil, checker.Unknown,
 			"fault n1 may be the cause"},
+		{"after a power loss of an unused disk", history.Exit{Words: panicked}, unused, nil, checker.Invalid, panicked},
 		{"after damage", history.Exit{Words: panicked}, life(1, 2, history.Damaged, "n1"), nil, checker.Unknown,
 			"fault n1 may be the cause"},
 		{"port taken", history.Exit{Words: "bind: Address already in use"}, life(1, 2, history.PowerLost, "n1"), nil,

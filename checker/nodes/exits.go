@@ -160,7 +160,7 @@ func excuse(h *history.History, x history.Exit) string {
 		effects := f.Resolved().Effects
 		// What these faults leave behind can show much later.
 		harmed := effects.Any(history.Damaged, history.DiskFailed, history.ClockWrong)
-		if f.Active < 0 { // a node must survive a power loss, but not one that schism left half done
+		if halfDone(f) { // a node must survive a power loss, but only a whole one
 			harmed = append(harmed, effects[history.PowerLost]...)
 		}
 		recent := f.ActiveBetween(x.At-aftermath, x.At)
@@ -173,4 +173,10 @@ func excuse(h *history.History, x history.Exit) string {
 		}
 	}
 	return ""
+}
+
+// halfDone reports whether schism failed while it applied a fault. A power loss also fails on a
+// disk to which the node has not written, but then it changes nothing and is a plain kill.
+func halfDone(f *history.FaultLife) bool {
+	return f.Active < 0 && !strings.Contains(strings.Join(f.Proof, " "), "has written nothing to its disk")
 }
