@@ -3,6 +3,7 @@ package nemesis
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -58,7 +59,7 @@ type Env struct {
 	heldTimers ledger[string] // nodes whose election timers are stopped
 	badDisks   ledger[string] // nodes whose disks are full or broken
 	skewed     ledger[string] // nodes whose wall clocks are wrong
-	restarted  ledger[string] // nodes that faults have started again
+	restarted  sync.Map       // by the nodes that faults have started again: whether they have exited since
 	diskFaults ledger[failedDisk]
 	damaged    damages
 	operations namedOperations
@@ -71,7 +72,7 @@ type Env struct {
 // corrects the timer. It does so under the lock of the ledger: otherwise, a fault that ends at this
 // moment could release the timer first, and start would then stop it for good.
 func (e *Env) start(ctx context.Context, node string) error {
-	_ = e.restarted.change([]string{node}, +1, func(_, _ []string) error { return nil })
+	e.restarted.Store(node, false)
 	err := e.Cluster.StartNode(ctx, node)
 	if hurt, ok := e.damaged.find(node); ok {
 		var up bool
@@ -105,7 +106,16 @@ func (e *Env) clocks() cluster.WallClocks {
 }
 
 // Restarted reports whether a fault has started the node again.
-func (e *Env) Restarted(node string) bool { return len(e.restarted.free([]string{node})) == 0 }
+func (e *Env) Restarted(node string) bool {
+	_, was := e.restarted.Load(node)
+	return was
+}
+
+// NoteExit notes that a node has exited by itself, so that no fault waits for it to run again.
+func (e *Env) NoteExit(node string) { e.restarted.CompareAndSwap(node, false, true) }
+
+// errExited ends the wait for the end of a fault.
+var errExited = errors.New("it exited again after its start")
 
 // KeepsDown reports whether a fault keeps the node down. The fault starts the node when it ends.
 func (e *Env) KeepsDown(node string) bool { return len(e.down.free([]string{node})) == 0 }

@@ -82,7 +82,10 @@ func (k *killNodes) Gone(ctx context.Context, e *Env) (bool, string, error) {
 		return false, "", err
 	}
 	if len(down) > 0 {
-		return false, strings.Join(down, ", ") + " not running", nil
+		if exited, _ := e.restarted.Load(down[0]); exited == true {
+			err = errExited
+		}
+		return false, strings.Join(down, ", ") + " not running", err
 	}
 	return true, fmt.Sprintf("%d of %d processes running again%s", len(due), len(k.nodes), e.refusals(k.nodes)), nil
 }

@@ -280,6 +280,9 @@ func (l *life) awaitGone(ctx context.Context) (gone bool, seen string, err error
 		if gone && err == nil {
 			return true, seen, nil
 		}
+		if errors.Is(err, errExited) {
+			return false, seen, err
+		}
 		if sleep(ctx, gonePoll); ctx.Err() != nil {
 			return false, seen, errors.Join(fmt.Errorf("still not gone after %v", undoBound), err)
 		}

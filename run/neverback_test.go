@@ -124,7 +124,10 @@ func TestRun_CrashedAfterRestart(t *testing.T) {
 			processorShare = func() float64 { return c.share }
 			o := inMemory(t)
 			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { return restarting{m, c.then} })
-			outcome, _ := mustRun(t.Context(), t, cutLeader(t, append(c.set, "cluster.nodes=3")...), o)
+			outcome, h := mustRun(t.Context(), t, cutLeader(t, append(c.set, "cluster.nodes=3")...), o)
+			if len(h.Exits) > 0 && h.End > 10*time.Second {
+				t.Errorf("the run waited until %v for a node that had exited", h.End)
+			}
 			r := outcome.Result
 			if found(r, checker.CrashedNode) {
 				r.Why = append(r.Why, r.Anomalies[0].Message)

@@ -353,6 +353,9 @@ func (r *run) incident(i cluster.Incident) {
 		r.log.Printf("! %s", e.Error)
 		return
 	}
+	if env := r.env.Load(); env != nil && i.Kind == cluster.Exited {
+		env.NoteExit(i.Node)
+	}
 	if r.exited.add(i, e) {
 		r.log.Printf("! %s", e.Error)
 	} else {
