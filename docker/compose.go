@@ -2,7 +2,6 @@ package docker
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,10 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/compose-spec/compose-go/v2/types"
@@ -209,7 +206,7 @@ func (c *Cluster) composeFailures(ctx context.Context) error {
 
 func (c *Cluster) lastLines(ctx context.Context, of container.InspectResponse) string {
 	var log mesh.Tail
-	if err := c.copyLog(ctx, of, &log, lastLines); err != nil {
+	if err := c.runtime.copyLog(ctx, of.ID, of.Config.Tty, &log, lastLines); err != nil {
 		return " " + err.Error()
 	}
 	text := log.String()
@@ -217,14 +214,13 @@ func (c *Cluster) lastLines(ctx context.Context, of container.InspectResponse) s
 }
 
 // copyLog copies the last lines of what the engine keeps of a container's output.
-func (c *Cluster) copyLog(ctx context.Context, of container.InspectResponse, to io.Writer, lines string) error {
-	logs, err := c.runtime.engine.ContainerLogs(ctx, of.ID, container.LogsOptions{ShowStdout: true, ShowStderr: true,
-		Tail: lines})
+func (r *Runtime) copyLog(ctx context.Context, id string, tty bool, to io.Writer, lines string) error {
+	logs, err := r.engine.ContainerLogs(ctx, id, container.LogsOptions{ShowStdout: true, ShowStderr: true, Tail: lines})
 	if err != nil {
 		return err
 	}
 	defer logs.Close()
-	if of.Config.Tty {
+	if tty {
 		_, err = io.Copy(to, logs)
 	} else {
 		_, err = stdcopy.StdCopy(to, to, logs)
@@ -278,7 +274,7 @@ func (c *Cluster) keepLogs(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := errors.Join(c.copyLog(ctx, seen, log, "all"), log.Close()); err != nil {
+		if err := errors.Join(c.runtime.copyLog(ctx, seen.ID, seen.Config.Tty, log, "all"), log.Close()); err != nil {
 			c.spec.Log("the log of %s is incomplete: %v", seen.Name, err)
 		}
 	}
@@ -293,47 +289,20 @@ func (c *Cluster) compose(ctx context.Context, args ...string) error {
 		return err
 	}
 	defer log.Close()
-	var said mesh.Tail
-	cmd := exec.CommandContext(ctx, "docker", append([]string{"compose", "--progress", "plain", "--file", "-"},
-		args...)...)
-	cmd.Stdin = bytes.NewReader(c.project)
-	cmd.Stdout = io.MultiWriter(log, &said)
-	cmd.Stderr = cmd.Stdout
-	cmd.Env = c.composeEnvironment()
-	cmd.SysProcAttr = apart()
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	cmd.WaitDelay = answerTime
-	// The kernel ends the command with the thread that started it.
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("docker compose %s: %w", args[0], cmp.Or(context.Cause(ctx), composeError(args[0], said.String(),
-			err)))
+	err = c.runtime.command(ctx, c.composeEnvironment(), bytes.NewReader(c.project), log,
+		append([]string{"compose", "--progress", "plain", "--file", "-"}, args...)...)
+	if err != nil {
+		return fmt.Errorf("docker compose %s: %w", args[0], err)
 	}
 	return nil
 }
 
 // composeEnvironment has the variables that the compose file was loaded with, which secrets may
-// need, but none that would choose another engine, file or name.
+// need, but none that would choose another file or name.
 func (c *Cluster) composeEnvironment() []string {
-	env := slices.DeleteFunc(append(os.Environ(), c.spec.Program.Compose.Environment.Values()...), func(v string) bool {
+	return slices.DeleteFunc(append(os.Environ(), c.spec.Program.Compose.Environment.Values()...), func(v string) bool {
 		return strings.HasPrefix(v, "COMPOSE_")
 	})
-	return append(env, c.runtime.environment()...)
-}
-
-// composeError is what docker compose printed last. Of a build, the last lines show the step that
-// failed.
-func composeError(command, output string, err error) error {
-	lines := strings.Split(strings.TrimSpace(output), "\n")
-	shown := 1
-	if command == "build" {
-		shown = 8
-	}
-	if text := strings.Join(lines[max(0, len(lines)-shown):], "\n    "); text != "" {
-		return errors.New(text)
-	}
-	return err
 }
 
 // healthCommand is the command of a health check; nil: there is none.

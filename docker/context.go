@@ -126,7 +126,7 @@ func readContext(contexts, name string) (choice, error) {
 	return choice{options: []client.Opt{client.WithHTTPClient(web), client.WithHost(engine.Host)}}, nil
 }
 
-// environment makes docker compose use the same engine.
+// environment makes the command docker use the same engine.
 func (r *Runtime) environment() []string {
 	if r.context != "" {
 		return []string{client.EnvOverrideHost + "=", "DOCKER_CONTEXT=" + r.context}

@@ -2,26 +2,21 @@ package docker
 
 import (
 	"archive/tar"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/containerd/errdefs"
-	"github.com/docker/docker/api/types/build"
-	"github.com/docker/docker/api/types/image"
 	"github.com/moby/patternmatcher"
 	"github.com/moby/patternmatcher/ignorefile"
 
@@ -190,61 +185,6 @@ func (r *Runtime) ensureImage(
 	return name, nil
 }
 
-// importImage makes an image of one layer: what FROM scratch and one ADD would, without a builder.
-func (r *Runtime) importImage(ctx context.Context, name string, content io.Reader) error {
-	answer, err := r.engine.ImageImport(ctx, image.ImportSource{Source: content, SourceName: "-"}, name,
-		image.ImportOptions{Changes: []string{"LABEL " + labelImage + "=image"}})
-	if err != nil {
-		return err
-	}
-	defer answer.Close()
-	return progress(answer)
-}
-
-func (r *Runtime) buildImage(ctx context.Context, name string, content io.Reader) error {
-	answer, err := r.engine.ImageBuild(ctx, content, build.ImageBuildOptions{
-		Tags: []string{name}, Labels: map[string]string{labelImage: "image"}, Remove: true, ForceRemove: true})
-	if err != nil {
-		return err
-	}
-	defer answer.Body.Close()
-	return progress(answer.Body)
-}
-
-// colour matches the codes that the engine puts around the standard error of a build.
-var colour = regexp.MustCompile("\x1b\\[[0-9;]*m")
-
-// progress reads the engine's output while it works. An error in it comes with status 200. It is
-// returned with the last lines before it. Engines have two fields for it: `error` is deprecated.
-func progress(answer io.Reader) error {
-	var output strings.Builder
-	for in := json.NewDecoder(answer); ; {
-		var line struct {
-			Stream, Status, Error string
-			ErrorDetail           *struct{ Message string }
-		}
-		err := in.Decode(&line)
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return fmt.Errorf("the engine's answer broke off: %w", err)
-		}
-		if line.ErrorDetail != nil {
-			line.Error = cmp.Or(line.ErrorDetail.Message, line.Error, "the engine reports an error without a text")
-		}
-		if line.Error != "" {
-			log := strings.NewReader(output.String())
-			return fmt.Errorf("%s; the last lines of the engine's output:%s", strings.TrimSpace(line.Error),
-				cluster.LastLines(log, 0, log.Size()))
-		}
-		output.WriteString(colour.ReplaceAllString(line.Stream, ""))
-		if line.Status != "" {
-			output.WriteString(line.Status + "\n")
-		}
-	}
-}
-
 // chooseImage finds the image of the nodes, or makes one for a binary, and where their data lie in
 // it.
 func (c *Cluster) chooseImage(ctx context.Context) (err error) {
@@ -307,33 +247,6 @@ func (r *Runtime) ExposedPorts(ctx context.Context, image string) []int {
 	}
 	slices.Sort(ports)
 	return ports
-}
-
-// registryTime limits the wait for a registry that may not be reachable.
-const registryTime = 20 * time.Second
-
-func (r *Runtime) pullIfMissing(ctx context.Context, name string, log func(string, ...any)) error {
-	_, err := r.engine.ImageInspect(ctx, name)
-	if !errdefs.IsNotFound(err) {
-		return err
-	}
-	log("the Docker engine has no image %s, and pulls it", name)
-	begun, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	slow := time.AfterFunc(registryTime, func() { cancel(fmt.Errorf("no registry answers within %v", registryTime)) })
-	answer, err := r.engine.ImagePull(begun, name, image.PullOptions{}) // returns when the registry has answered
-	if !slow.Stop() && err != nil {
-		err = context.Cause(begun)
-	}
-	if err == nil {
-		defer answer.Close()
-		err = progress(answer)
-	}
-	if err != nil {
-		return fmt.Errorf("the Docker engine has no image %s, and cannot pull it; check the name, or build it: %w", name,
-			err)
-	}
-	return nil
 }
 
 // moduleImage returns the image itself if the engine has it or can pull it, else one with the

@@ -104,7 +104,7 @@ func TestBuildProgress_Error(t *testing.T) {
 			"lines of the engine's output:\n    Step 1/2",
 		`{"stream":`: "the engine's answer broke off: unexpected EOF",
 	} {
-		err := progress(strings.NewReader(answer))
+		err := progress(io.NopCloser(strings.NewReader(answer)), nil)
 		if got := fmt.Sprint(err); want == "" && err != nil || want != "" && got != want {
 			t.Errorf("%s: %v, want %q", answer, err, want)
 		}
