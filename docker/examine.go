@@ -2,7 +2,6 @@ package docker
 
 import (
 	"context"
-	"errors"
 
 	"github.com/containerd/errdefs"
 
@@ -20,9 +19,7 @@ type Feature struct {
 	Without, Cure string
 }
 
-// Examine tests whether this machine has what faults on links need. If the engine listens on a
-// local socket, this is also the engine's machine. Examine changes nothing, because it tests
-// firewall rules in a temporary network namespace.
+// Examine tests whether this machine and its engine have what faults need. It changes nothing.
 func Examine(ctx context.Context) []Feature {
 	tool := Feature{
 		Name:    "iptables",
@@ -34,33 +31,19 @@ func Examine(ctx context.Context) []Feature {
 		return []Feature{tool}
 	}
 	features := []Feature{tool}
-	if cluster.ContainerHere() != "" && tryRule(ctx, program, "-j DROP") != nil {
-		return append(features, Feature{
-			Name:    "kernel",
-			Err:     errors.New("a container cannot test what faults need from it"),
-			Without: "a run may stop at a fault that does not work here",
-			Cure: "for this command, add --cap-add SYS_ADMIN --cap-add NET_ADMIN --device /dev/fuse to `docker run`, " +
-				"and leave out -w",
-		})
-	}
-	for _, m := range []struct{ name, without, rule string }{
-		{"kernel: filter rules", "links cannot be cut", "-j DROP"},
-		{"kernel: xt_statistic", "the fault loss does not work", "-m statistic --mode random --probability 0.5 -j DROP"},
-		{"kernel: xt_hashlimit", "the fault rate-limit does not work",
-			"-m hashlimit --hashlimit-above 1000b/s --hashlimit-burst 3000b --hashlimit-name schism-doctor -j DROP"},
-		{"kernel: xt_NFQUEUE", "the faults delay and corrupt do not work", "-j NFQUEUE --queue-num 1 --queue-bypass"},
-	} {
-		f := Feature{Name: m.name, Seen: "works", Without: m.without,
-			Cure: "load the kernel module of this name as root, with modprobe"}
-		if f.Err = tryRule(ctx, program, m.rule); f.Err != nil {
-			f.Seen = ""
+	if r, err := New(Options{}); err == nil {
+		if _, err := r.Available(ctx); err == nil { // without an engine, no fault needs rules
+			features = append(features, r.examineKernel(ctx)...)
 		}
-		features = append(features, f)
 	}
 	fuse := Feature{Name: "FUSE", Seen: "works", Without: "disks cannot lose power, fill up or fail",
 		Cure: "load the kernel module fuse; for the process runtime, also install fuse3, or run schism as root"}
 	if fuse.Err = disk.Available(); fuse.Err != nil {
 		fuse.Seen = ""
+		if cluster.ContainerHere() != "" {
+			fuse.Without = "this container cannot test whether disks can lose power, fill up or fail"
+			fuse.Cure = "for this command, add --cap-add SYS_ADMIN --device /dev/fuse to `docker run`, and leave out -w"
+		}
 	}
 	clocks := Feature{Name: "wall clocks", Seen: "can be changed", Without: "the fault wall-clock does not work",
 		Cure: "use Linux on x86-64, as root for the programs of other users"}

@@ -1,11 +1,17 @@
+//go:build linux
+
 package docker
 
 import (
-	"os"
+	"errors"
+	"fmt"
 	"os/exec"
-	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/docker/docker/api/types/image"
+
+	"schism/internal/testenv"
 )
 
 // Each missing feature is reported with a fix, and Examine changes nothing on this machine.
@@ -36,9 +42,38 @@ func TestExamine(t *testing.T) {
 	if after := rules(); after != before {
 		t.Errorf("the rules of this machine were\n%s\nand are\n%s", before, after)
 	}
-	if program, err := findIptables(); err == nil && runtime.GOOS == "linux" && os.Geteuid() == 0 {
-		if err := tryRule(t.Context(), program, "-m no-such-match"); err == nil {
-			t.Error("a match that does not exist was set")
+}
+
+// The engine's kernel is asked, whatever this process may do in namespaces of its own.
+func TestExamineKernel(t *testing.T) {
+	_, err := findIptables()
+	testenv.Need(t, "tools", err)
+	for exit, want := range map[string]string{
+		`200 {"StatusCode":0}`: "kernel: filter rules: <nil>",
+		`200 {"StatusCode":1}`: "kernel: filter rules: iptables fails with -j DROP",
+		`500 broken`:           "kernel: it cannot be tested",
+	} {
+		n, requests := scriptedNode(t, map[string]string{"wait": exit, "create": `201 {"Id":"try"}`, "logs": "200 "})
+		f := n.cluster.runtime.examineKernel(t.Context())[0]
+		if got := fmt.Sprintf("%s: %v", f.Name, f.Err); !strings.HasPrefix(got, want) {
+			t.Errorf("got %s, want %s", got, want)
 		}
+		if !strings.Contains(requests(), " try doctor:") {
+			t.Errorf("the container and the image were not removed: %s", requests())
+		}
+	}
+}
+
+func TestTryRule(t *testing.T) {
+	r := newRuntime(t)
+	name, err := r.iptablesImage(t.Context())
+	testenv.Need(t, "tools", err)
+	defer r.engine.ImageRemove(t.Context(), name, image.RemoveOptions{})
+	if err := r.tryRule(t.Context(), name, "-j DROP"); err != nil {
+		t.Error(err)
+	}
+	if err := r.tryRule(t.Context(), name, "-m no-such-match"); !errors.Is(err, errRule) ||
+		!strings.Contains(err.Error(), "match `no-such-match'") {
+		t.Errorf("a match that does not exist: %v", err)
 	}
 }

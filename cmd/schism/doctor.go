@@ -15,8 +15,8 @@ func doctorCommand() *cobra.Command {
 		Use:   "doctor",
 		Short: "Show what works on this machine, and how to fix what does not",
 		Long: `Check what runs need: a Docker engine, iptables, kernel modules and free ports. Show
-which systems can run, and check what schism's own tests need. Nothing on the machine
-is changed.
+which systems can run, and check what schism's own tests need. The kernel is tested
+in a temporary container. Nothing on the machine is changed.
 
 Exit status: 0 if at least one runtime works, else 3.`,
 		Args: cobra.NoArgs,
