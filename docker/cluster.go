@@ -30,8 +30,8 @@ type Cluster struct {
 	networks []string // ids of those that were created
 	project  []byte   // the compose file that this run uses; nil: none
 
-	forwarded bool   // this machine reaches the nodes only through published ports
-	self      string // id of the container in which schism runs; empty: none of this engine
+	forwarder netip.Addr // where the engine publishes the nodes' ports; zero: nowhere
+	self      string     // id of the container in which schism runs; empty: none of this engine
 
 	// life ends when the cluster is closed. Background goroutines end with it.
 	life context.Context
@@ -78,7 +78,7 @@ func (c *Cluster) Address(name, port string) string {
 	if i < 0 || err != nil {
 		return ""
 	}
-	if c.forwarded {
+	if c.Forwarded() {
 		return n.published[n.number(i)]
 	}
 	return n.address(i)
@@ -159,7 +159,7 @@ func (n *node) learnAddresses(ctx context.Context, main string) error {
 	if err != nil {
 		return fmt.Errorf("cannot inspect its holder: %w", err)
 	}
-	if n.cluster.forwarded {
+	if n.cluster.Forwarded() {
 		if err := n.learnPublished(seen.NetworkSettings.Ports); err != nil {
 			return err
 		}

@@ -118,6 +118,9 @@ func (c *Cluster) fitService(s types.ServiceConfig) types.ServiceConfig {
 func (c *Cluster) composeHolder(n *node) holderSetup {
 	s := c.spec.Program.Compose.Services[n.name]
 	h := holderSetup{hostname: s.Hostname, domain: s.DomainName}
+	h.ownProfile = s.Privileged || slices.ContainsFunc(s.SecurityOpt, func(option string) bool {
+		return strings.HasPrefix(option, "apparmor")
+	})
 	h.host.DNS, h.host.DNSOptions, h.host.DNSSearch = s.DNS, s.DNSOpts, s.DNSSearch
 	h.host.ExtraHosts = s.ExtraHosts.AsList(":")
 	h.host.Sysctls = maps.Clone(s.Sysctls)

@@ -165,3 +165,28 @@ func TestCreateNetwork_NoIPv6(t *testing.T) {
 		t.Errorf("the engine may give the network IPv6: %+v", asked)
 	}
 }
+
+// AppArmor lets an agent with the usual profile signal only processes that have the same one.
+func TestComposeHolder_AppArmor(t *testing.T) {
+	for _, c := range []struct {
+		privileged bool
+		option     string
+		unconfined bool
+	}{
+		{false, "seccomp=unconfined", false},
+		{true, "seccomp=unconfined", true},
+		{false, "apparmor:unconfined", true},
+		{false, "apparmor=database", true},
+	} {
+		n, requests := scriptedNode(t, map[string]string{"create": "500 enough"})
+		var service types.ServiceConfig
+		service.Privileged, service.SecurityOpt = c.privileged, []string{c.option}
+		service.Networks = map[string]*types.ServiceNetworkConfig{"default": nil}
+		n.cluster.spec.FaultyDisks = false
+		n.cluster.spec.Program.Compose = &types.Project{Services: types.Services{"n1": service}}
+		_ = n.cluster.startHolder(t.Context(), n, "holder", n.cluster.composeHolder(n))
+		if strings.Contains(requests(), "apparmor=unconfined") != c.unconfined {
+			t.Errorf("want unconfined: %t, got %s", c.unconfined, requests())
+		}
+	}
+}

@@ -54,7 +54,6 @@ func (n *node) prepareDisk(ctx context.Context, holder *container.HostConfig) er
 	)
 	holder.Devices = []container.DeviceMapping{
 		{PathOnHost: fuseDevice, PathInContainer: fuseDevice, CgroupPermissions: "rwm"}}
-	holder.SecurityOpt = append(holder.SecurityOpt, "apparmor=unconfined") // it forbids mounts
 	// The files on the disk belong to the users of the program.
 	holder.CapAdd = append(holder.CapAdd, "SYS_ADMIN", "CHOWN", "FOWNER", "FSETID", "MKNOD")
 	return nil

@@ -35,7 +35,7 @@ type node struct {
 	volume    string
 	disk      string         // the volume at which its disk is mounted; "": its disk cannot fail
 	ip        netip.Addr     // the one at which the controller reaches it
-	published map[int]string // port → address on this machine; see publish
+	published map[int]string // port → address for clients; see publish
 	log       *os.File
 	tty       bool     // the container writes its output as a terminal does
 	health    []string // the command of its health check; nil: none

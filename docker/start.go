@@ -147,6 +147,7 @@ type holderSetup struct {
 	host             container.HostConfig // names and DNS
 	networks         []endpoint           // the controller uses the first one
 	volumes          map[string]string    // names by folder on the node's disk, if this can fail
+	ownProfile       bool                 // the node does not have the engine's usual AppArmor profile
 }
 
 // endpoint connects a container to a network.
@@ -167,7 +168,7 @@ func (c *Cluster) startHolders(ctx context.Context, image string, setup func(*no
 	if c.self, err = c.runtime.ownContainer(ctx); err != nil {
 		return err
 	}
-	if c.forwarded, err = c.mustPublish(ctx, setup(c.nodes[0]).networks[0].network); err != nil {
+	if c.forwarder, err = c.publishAt(ctx, setup(c.nodes[0]).networks[0].network); err != nil {
 		return err
 	}
 	if err := nodeset.Each(c.nodes, func(n *node) error { return c.startHolder(ctx, n, image, setup(n)) }); err != nil {
@@ -195,10 +196,14 @@ func (c *Cluster) startHolder(ctx context.Context, n *node, image string, h hold
 	// KILL: the program in the node may run as any user. The last two let the agent change its clock.
 	host.CapAdd = []string{"NET_ADMIN", "NET_RAW", "KILL", "SYS_PTRACE", "DAC_OVERRIDE"}
 	host.SecurityOpt = []string{"no-new-privileges"}
+	if h.ownProfile || c.spec.FaultyDisks {
+		// The usual profile forbids mounts, and to signal or trace a process that has another one.
+		host.SecurityOpt = append(host.SecurityOpt, "apparmor=unconfined")
+	}
 	host.ReadonlyRootfs = true
 	host.Tmpfs = map[string]string{"/run": ""} // the lock file of the legacy iptables
 	host.LogConfig = boundedLog
-	if c.forwarded {
+	if c.Forwarded() {
 		n.publish(config, &host)
 	}
 	if c.spec.FaultyDisks {
@@ -247,11 +252,11 @@ var boundedLog = container.LogConfig{Type: "json-file", Config: map[string]strin
 // checkReachable fails early if clients could not reach the nodes.
 func (c *Cluster) checkReachable(ctx context.Context) error {
 	switch {
-	case c.forwarded && c.runtime.remote != nil:
+	case c.Forwarded() && c.runtime.remote != nil:
 		c.spec.Log("clients reach the nodes through ports of 127.0.0.1, which ssh forwards")
 		return c.tunnel(ctx)
-	case c.forwarded:
-		c.spec.Log("clients reach the nodes through ports of 127.0.0.1, which the engine forwards")
+	case c.Forwarded():
+		c.spec.Log("clients reach the nodes through ports of %v, which the engine forwards", c.forwarder)
 		return nil // awaitReady connects to them
 	case c.self != "":
 		return nil // join connects this container later

@@ -2,7 +2,9 @@ package run
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,28 +37,29 @@ func composeFolder(t *testing.T, variables string) string {
 	return folder
 }
 
+// sound are the variables of a store without defects.
+const sound = "READS=read-index\nCHECK_QUORUM=true\n"
+
 // TestRun_ComposeFile tests a stack that was not written for schism.
 func TestRun_ComposeFile(t *testing.T) {
 	clustertest.Parallel(t)
 	testenv.Need(t, "slow", nil)
 	runtest.NeedCompose(t)
-	const sound = "READS=read-index\nCHECK_QUORUM=true\n"
+	t.Run("from init, with forwarded ports", fromInit)
 	for _, c := range []struct {
-		name, scenario, variables string
-		want                      checker.Verdict
-		anomalies                 []string
+		name, variables string
+		want            checker.Verdict
+		anomalies       []string
 	}{
-		{"valid", "scenario.yaml", sound, checker.Valid, nil},
-		{"stale reads", "scenario.yaml", "READS=local\nCHECK_QUORUM=false\n", checker.Invalid, []string{checker.StaleRead}},
-		{"disks without fsync", "disks.yaml", sound + "DEFECTS=never-fsyncs\n",
-			checker.Invalid, []string{checker.LostWrite}},
+		{"valid", sound, checker.Valid, nil},
+		{"stale reads", "READS=local\nCHECK_QUORUM=false\n", checker.Invalid, []string{checker.StaleRead}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			folder := composeFolder(t, c.variables)
 			o := options(t, "")
 			o.StopOnAnomaly = c.name == "stale reads" // the other faults add nothing to it
-			outcome, h := mustRun(t.Context(), t, loadScenario(t, filepath.Join(folder, c.scenario)), o)
+			outcome, h := mustRun(t.Context(), t, loadScenario(t, filepath.Join(folder, "scenario.yaml")), o)
 			if r := outcome.Result; r.Verdict != c.want {
 				t.Errorf("%v: %v", r.Verdict, r.Why)
 			}
@@ -74,6 +77,29 @@ func TestRun_ComposeFile(t *testing.T) {
 			again(t, outcome) // without the compose file
 			wantServices(t, outcome.Dir, h)
 		})
+	}
+}
+
+// fromInit runs the files that `schism init` writes, on nodes that clients cannot reach directly,
+// as with Docker Desktop. Only the schedule is another one: a power loss, on disks without fsync.
+func fromInit(t *testing.T) {
+	t.Parallel()
+	testenv.NeedProgram(t, "python", "python3")
+	folder := composeFolder(t, sound+"DEFECTS=never-fsyncs\n")
+	schism := func(args ...string) string {
+		cmd := exec.Command(testenv.Schism(t), args...)
+		cmd.Dir, cmd.Env = folder, append(os.Environ(), "SCHISM_DOCKER_PUBLISH=1")
+		out, err := cmd.CombinedOutput()
+		t.Logf("schism %s: %v\n%s", args[0], err, out)
+		return string(out)
+	}
+	schism("init", "docker-compose.yml")
+	out := schism("run", "db.yaml", "--set", "workload.stop=after-faults", "--set", "workload.duration=2m", "--set",
+		"nemesis=[{at: 4s, sequence: [{power-loss: all, for: 500ms}, {wait: 2s}]}]")
+	for _, want := range []string{"which the engine forwards", "verdict  invalid", "stale-read|lost-write"} {
+		if !regexp.MustCompile(want).MatchString(out) {
+			t.Errorf("the run does not print %q", want)
+		}
 	}
 }
 
