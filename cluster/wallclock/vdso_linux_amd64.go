@@ -27,6 +27,10 @@ var functions = [3]string{"__vdso_clock_gettime", "__vdso_gettimeofday", "__vdso
 // jump is the length of a jump instruction.
 const jump = 5
 
+// endbr64 begins each function of a kernel with indirect branch tracking. It marks where calls may
+// land, so the jump goes behind it.
+const endbr64 = "\xf3\x0f\x1e\xfa"
+
 // vdso is the image that the kernel maps into each process.
 type vdso struct {
 	plain   []byte
@@ -89,6 +93,9 @@ func addHook(plain []byte) (*vdso, error) {
 		}
 		if v.entries[i] == 0 {
 			return nil, fmt.Errorf("the kernel's vDSO has no function %s", name)
+		}
+		if bytes.HasPrefix(plain[v.entries[i]:], []byte(endbr64)) {
+			v.entries[i] += len(endbr64)
 		}
 	}
 	const line = 64
