@@ -46,7 +46,8 @@ func Examine(ctx context.Context) []Feature {
 		}
 	}
 	clocks := Feature{Name: "wall clocks", Seen: "can be changed", Without: "the fault wall-clock does not work",
-		Cure: "use Linux on x86-64, as root for the programs of other users"}
+		Cure: "use Linux on x86-64, and allow ptrace: set the sysctl kernel.yama.ptrace_scope to 0 or 1, " +
+			"do not filter it with seccomp, and do not run schism in a debugger"}
 	if clocks.Err = wallclock.Available(); clocks.Err != nil {
 		clocks.Seen = ""
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/cluster/wallclock"
 )
 
 // outputTime is how long Exec waits for the output of processes that a command left running.
@@ -77,6 +78,7 @@ func (n *node) exec(ctx context.Context, command []string) (string, error) {
 	if err := n.cluster.forker.start(cmd, n.current().pid()); err != nil {
 		return "", err
 	}
+	wallclock.AwaitExit(cmd.Process.Pid)
 	err = cmd.Wait()
 	switch {
 	case ctx.Err() != nil:

@@ -66,6 +66,7 @@ func (p *proc) expect(end bool) (alive bool) {
 // reap waits until the process has ended, then runs then, and only afterwards marks the process as
 // gone. It reports whether the end was unexpected.
 func (p *proc) reap(then func()) (surprise bool) {
+	wallclock.AwaitExit(p.pid())
 	_ = p.cmd.Wait() // ProcessState says how it ended
 	// Children that it left behind still have its group id. No other process can get this id until
 	// they are gone.

@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"schism/cluster"
+	"schism/cluster/wallclock"
 )
 
 // processState reads the state letter of proc(5). It is the field after the program's name, which
@@ -23,6 +24,9 @@ func processState(pid int) (cluster.State, error) {
 	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:])
 	if len(fields) == 0 {
 		return "", fmt.Errorf("unexpected format of /proc/%d/stat: %q", pid, stat)
+	}
+	if fields[0][0] == 't' && !wallclock.Paused(pid) {
+		return cluster.Running, nil
 	}
 	return stateOf(fields[0][0]), nil
 }

@@ -20,6 +20,7 @@ type Clocks struct {
 	shift  cluster.ClockShift
 	since  time.Time // when the clocks began to gain
 	lapsed bool
+	tracer tracer // runs while the clocks are wrong
 }
 
 // Available returns an error if this machine cannot make clocks wrong. It tries it with a small
@@ -29,13 +30,14 @@ var Available = sync.OnceValue(func() (err error) {
 	if err != nil {
 		return err
 	}
-	r, err := startReader(v)
+	r, err := startReader(v, nil)
 	if err != nil {
 		return fmt.Errorf("cannot read the clocks of other processes: %w", err)
 	}
 	defer func() { err = errors.Join(err, r.close()) }()
 	const offset = time.Hour
 	c := Clocks{List: func() ([]int, error) { return []int{r.cmd.Process.Pid}, nil }}
+	defer c.tracer.close()
 	if err := c.Set(cluster.ClockShift{Offset: offset}); err != nil {
 		return err
 	}
@@ -81,6 +83,13 @@ func (c *Clocks) Lapsed() bool {
 }
 
 func (c *Clocks) apply() error {
+	var paused []int
+	defer func() {
+		if c.shift == (cluster.ClockShift{}) {
+			c.tracer.close()
+		}
+		awaitPaused(paused)
+	}()
 	v, err := image()
 	if err != nil {
 		return err
@@ -91,6 +100,9 @@ func (c *Clocks) apply() error {
 	}
 	var errs []error
 	for _, pid := range pids {
+		if Paused(pid) {
+			paused = append(paused, pid)
+		}
 		if err := c.set(v, pid); err != nil && alive(pid) {
 			errs = append(errs, fmt.Errorf("cannot change the clock of process %d: %w", pid, err))
 		}
@@ -98,10 +110,21 @@ func (c *Clocks) apply() error {
 	return errors.Join(errs...)
 }
 
+// awaitPaused waits until processes look paused again. They wake for a moment when the tracer comes
+// or goes, although they execute nothing.
+func awaitPaused(pids []int) {
+	began := time.Now()
+	for _, pid := range pids {
+		for !Paused(pid) && alive(pid) && time.Since(began) < setTime {
+			time.Sleep(time.Millisecond)
+		}
+	}
+}
+
 // set gives the clock of one process the shift.
 func (c *Clocks) set(v *vdso, pid int) error {
 	right := c.shift == cluster.ClockShift{}
-	p, err := open(v, pid)
+	p, err := open(v, pid, &c.tracer)
 	if err != nil && right {
 		return nil // the clock was never wrong, or becomes right at its deadline
 	}
@@ -125,7 +148,16 @@ func (c *Clocks) set(v *vdso, pid int) error {
 			return nil
 		}
 	}
-	return p.change(want)
+	// The tracer comes first, so that no deadline from the wrong clock reaches the kernel.
+	if !right && !is.same(want) && !inGo(pid) {
+		if err := c.tracer.follow(pid); err != nil {
+			return err
+		}
+	}
+	if err := p.change(want); err != nil {
+		return err
+	}
+	return c.tracer.retime()
 }
 
 // parameters are those of the hook: see hook.asm.
@@ -150,13 +182,14 @@ type target struct {
 	pid    int
 	base   int64 // its address
 	memory *os.File
-	bytes  []byte // its content
+	tracer *tracer // nil: it is only read
+	bytes  []byte  // its content
 }
 
 var errOtherImage = errors.New("it has not the usual vDSO; only 64-bit programs have it")
 
 // open reads the vDSO of a process.
-func open(v *vdso, pid int) (*target, error) {
+func open(v *vdso, pid int, writer *tracer) (*target, error) {
 	base, err := findImage(pid)
 	if err != nil {
 		return nil, err
@@ -165,7 +198,7 @@ func open(v *vdso, pid int) (*target, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &target{vdso: v, pid: pid, base: base, memory: memory, bytes: make([]byte, len(v.plain))}
+	t := &target{vdso: v, pid: pid, base: base, memory: memory, tracer: writer, bytes: make([]byte, len(v.plain))}
 	if _, err = memory.ReadAt(t.bytes, base); err == nil && !t.known() {
 		err = errOtherImage
 	}
@@ -236,10 +269,16 @@ func (t *target) change(p parameters) error {
 	return err
 }
 
+// write changes the vDSO, which is read-only. Some kernels allow that only with ptrace.
 func (t *target) write(place int, code []byte) error {
-	_, err := t.memory.WriteAt(code, t.base+int64(place))
-	return err
+	if _, err := writeMemory(t.memory, code, t.base+int64(place)); err != nil {
+		return t.tracer.poke(t.pid, t.base+int64(place), code)
+	}
+	return nil
 }
+
+// writeMemory is a variable so that a test can act as such a kernel.
+var writeMemory = (*os.File).WriteAt
 
 // install adds the hook, which shows the right time until change is called. The functions may only
 // change while no thread is in them.

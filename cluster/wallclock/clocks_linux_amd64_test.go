@@ -43,12 +43,14 @@ func start(t *testing.T, command ...string) *program {
 	}
 	t.Cleanup(func() {
 		in.Close()
+		AwaitExit(cmd.Process.Pid)
 		if err := cmd.Wait(); err != nil {
 			t.Errorf("%s: %v", command[0], err)
 		}
 	})
 	p := &program{pid: cmd.Process.Pid, in: in, out: bufio.NewReader(out)}
 	p.clocks = &Clocks{List: (&Family{Root: p.pid}).List}
+	t.Cleanup(func() { p.set(t, cluster.ClockShift{}) })
 	p.offsets(t, "") // it has started
 	return p
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"syscall"
 )
 
 // Family is a process with its descendants, and all others in its process group.
@@ -55,6 +56,7 @@ func (f *Family) List() ([]int, error) {
 type stat struct {
 	state         rune
 	parent, group int
+	paused        bool // by a signal; only the file of a thread shows it for sure
 }
 
 func (s stat) ended() bool { return s.state == 'Z' || s.state == 'X' }
@@ -70,5 +72,15 @@ func readStat(path string) (s stat, err error) {
 	if _, err := fmt.Sscanf(string(rest), " %c %d %d", &s.state, &s.parent, &s.group); err != nil {
 		return s, fmt.Errorf("unexpected format of %s: %w", path, err)
 	}
+	s.paused = s.state == 'T'
+	const exitCode = 49 // of a traced thread: the reason for its stop
+	if fields := bytes.Fields(rest); s.state == 't' && len(fields) > exitCode {
+		code, _ := strconv.Atoi(string(fields[exitCode]))
+		s.paused = syscall.Signal(code&0xff) == syscall.SIGSTOP
+	}
 	return s, nil
+}
+
+func readThread(pid, id int) (stat, error) {
+	return readStat(fmt.Sprintf("/proc/%d/task/%d/stat", pid, id))
 }

@@ -7,3 +7,9 @@ type Family struct{ Root int }
 
 // List returns an error.
 func (f *Family) List() ([]int, error) { return nil, ErrSystem }
+
+// AwaitExit does nothing: no process is traced here.
+func AwaitExit(int) {}
+
+// Paused returns false.
+func Paused(int) bool { return false }

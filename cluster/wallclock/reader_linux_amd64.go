@@ -40,7 +40,12 @@ func (c *Clocks) Read() (all []cluster.ClockReading, err error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := startReader(v)
+	defer func() {
+		if c.shift == (cluster.ClockShift{}) {
+			c.tracer.close()
+		}
+	}()
+	r, err := startReader(v, &c.tracer)
 	if err != nil {
 		return nil, fmt.Errorf("cannot start the program that reads clocks: %w", err)
 	}
@@ -57,7 +62,7 @@ func (c *Clocks) Read() (all []cluster.ClockReading, err error) {
 	return all, nil
 }
 
-func startReader(v *vdso) (r *reader, err error) {
+func startReader(v *vdso, t *tracer) (r *reader, err error) {
 	file, err := unix.MemfdCreate("schism-clock-reader", unix.MFD_CLOEXEC)
 	if err != nil {
 		return nil, err
@@ -68,6 +73,7 @@ func startReader(v *vdso) (r *reader, err error) {
 		return nil, err
 	}
 	r = &reader{cmd: exec.Command(fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), file))}
+	r.cmd.SysProcAttr = &unix.SysProcAttr{Setpgid: true} // out of reach of Ctrl-C
 	if r.in, err = r.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
@@ -78,7 +84,7 @@ func startReader(v *vdso) (r *reader, err error) {
 		return nil, err
 	}
 	if _, err = io.ReadFull(r.out, make([]byte, 8)); err == nil {
-		r.image, err = open(v, r.cmd.Process.Pid)
+		r.image, err = open(v, r.cmd.Process.Pid, t)
 	}
 	if err != nil {
 		return nil, errors.Join(err, r.close())
@@ -90,7 +96,9 @@ func (r *reader) close() error {
 	if r.image != nil {
 		r.image.close()
 	}
-	return errors.Join(r.in.Close(), r.cmd.Wait())
+	err := r.in.Close()
+	AwaitExit(r.cmd.Process.Pid)
+	return errors.Join(err, r.cmd.Wait())
 }
 
 // precise is how exactly a clock is read, if the machine is not too busy: then, the best of several
@@ -100,7 +108,7 @@ const precise = 100 * time.Microsecond
 // read copies the vDSO of a process into the reader, which waits for input, and calls it there. A
 // program without the usual vDSO asks the kernel, so its clock is right.
 func (r *reader) read(pid int) (cluster.ClockReading, error) {
-	t, err := open(r.image.vdso, pid)
+	t, err := open(r.image.vdso, pid, nil)
 	if errors.Is(err, errOtherImage) {
 		now := time.Now()
 		return cluster.ClockReading{Process: pid, Shown: now, Right: now}, nil
@@ -118,7 +126,7 @@ func (r *reader) read(pid int) (cluster.ClockReading, error) {
 		if err := binary.Write(r.in, binary.LittleEndian, call); err != nil {
 			return cluster.ClockReading{}, err
 		}
-		var times [3]struct{ Seconds, Nanoseconds int64 }
+		var times [3]timespec
 		if err := binary.Read(r.out, binary.LittleEndian, &times); err != nil {
 			return cluster.ClockReading{}, err
 		}

@@ -36,11 +36,7 @@ func (t *target) whileStopped(do func() error) error {
 }
 
 func (t *target) tryStopped(deadline time.Time, do func() error) (done bool, err error) {
-	now, err := readStat(fmt.Sprintf("/proc/%d/stat", t.pid))
-	if err != nil {
-		return false, err
-	}
-	if now.state != 'T' { // else something else has stopped it, and it stays so
+	if !Paused(t.pid) { // else something else has stopped it, and it stays so
 		if err := syscall.Kill(t.pid, syscall.SIGSTOP); err != nil {
 			return false, err
 		}
@@ -97,7 +93,7 @@ func (t *target) threads() (all []thread, stopped bool, err error) {
 		if err != nil || now.ended() {
 			continue
 		}
-		if !strings.ContainsRune("TtD", now.state) {
+		if !now.paused && now.state != 'D' {
 			return nil, false, nil
 		}
 		call, err := os.ReadFile(filepath.Join(folder, e.Name(), "syscall"))

@@ -6,6 +6,10 @@
 // also knows a deadline, and shows the right time after it. So no clock stays wrong for long
 // without the program that made it wrong.
 //
+// The kernel keeps the right time, so it would misread a deadline that a program has computed from
+// its wrong clock. Clocks traces the system calls of programs, and translates these deadlines. A
+// caller that has started such a program itself needs AwaitExit and Paused.
+//
 // A program that asks the kernel with its own system call, past the vDSO, gets the right time. Time
 // stamps that the kernel makes, such as those of files, are also right.
 package wallclock

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"schism/cluster/wallclock"
 )
 
 // stopTime limits how long processes may take to stop or to continue.
@@ -80,7 +82,7 @@ func (c *cgroupProcesses) list() ([]process, error) {
 		case 'Z', 'X', 0:
 		default:
 			found = append(found, process{
-				pid: pid, stopped: state == 'T' || state == 't', starting: c.starting(pid, stat),
+				pid: pid, stopped: state == 'T' || state == 't' && wallclock.Paused(pid), starting: c.starting(pid, stat),
 			})
 		}
 	}
@@ -189,11 +191,17 @@ func (c *cgroupProcesses) look() (Processes, error) {
 	return seen, err
 }
 
+// reap waits only for zombies. A wait for any child would take the stops of traced processes away
+// from the tracer of the wall clocks.
 func (c *cgroupProcesses) reap() {
-	for {
-		pid, err := syscall.Wait4(-1, nil, syscall.WNOHANG, nil)
-		if pid <= 0 && !errors.Is(err, syscall.EINTR) {
-			return
+	entries, _ := os.ReadDir(c.proc)
+	for _, entry := range entries {
+		pid, err := strconv.Atoi(entry.Name())
+		if err != nil {
+			continue
+		}
+		if stat, _ := os.ReadFile(filepath.Join(c.proc, entry.Name(), "stat")); stateOf(stat) == 'Z' {
+			_, _ = syscall.Wait4(pid, nil, syscall.WNOHANG, nil) // fails if it has another parent
 		}
 	}
 }

@@ -5,9 +5,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 
+	"schism/cluster"
+	"schism/cluster/wallclock"
 	"schism/internal/testenv"
 )
 
@@ -220,5 +223,37 @@ func TestProcesses_Starting(t *testing.T) {
 	node := &cgroupProcesses{proc: proc, belongs: func(int) (bool, error) { return true, nil }}
 	if pids, err := node.started(); err != nil || len(pids) != 1 || pids[0] != 9 {
 		t.Errorf("the started processes are %v, %v; want only 9", pids, err)
+	}
+}
+
+// The agent reaps orphans, and pauses the node, while the node's system calls are traced.
+func TestProcesses_WithWrongClock(t *testing.T) {
+	testenv.Need(t, "wall-clocks", wallclock.Available())
+	child := exec.Command("dd", "if=/dev/zero", "of=/dev/null", "bs=1")
+	if err := child.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer child.Process.Kill()
+	node := onlyThis(t, child.Process.Pid)
+	clocks := wallclock.Clocks{List: node.started}
+	defer clocks.Set(cluster.ClockShift{})
+	if err := clocks.Set(cluster.ClockShift{Offset: time.Hour}); err != nil {
+		t.Fatal(err)
+	}
+	for range 20 {
+		node.reap()
+		wantProcesses(t, node, Processes{Running: 1})
+	}
+	if err := node.stop(); err != nil {
+		t.Fatal(err)
+	}
+	if err := child.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	for deadline := time.Now().Add(5 * time.Second); syscall.Kill(child.Process.Pid, 0) == nil; node.reap() {
+		if time.Now().After(deadline) {
+			t.Fatal("5 s after SIGKILL the child is not reaped")
+		}
+		time.Sleep(time.Millisecond)
 	}
 }
