@@ -1,6 +1,7 @@
 package list
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -108,6 +109,10 @@ func (k *key) add(o *history.Operation) {
 	k.total++
 	switch {
 	case k.notJudged != "":
+		if o.F == history.Append && o.Outcome != history.Fail { // an earlier read may show its token
+			t := &k.tokens[k.id(string(history.Canonical(o.Input)))]
+			t.append = cmp.Or(t.append, o)
+		}
 	case o.F == history.Append:
 		k.addAppend(o)
 	case o.F != history.Read:

@@ -22,19 +22,21 @@ const (
 // (history.Read). A read of nil counts as a read of 0.
 //
 // If every add is an add of 1, earliest deadline first decides the counter in O(n log n). Otherwise
-// Porcupine decides it.
+// a search decides it, unless a read is out of reach of the adds.
 func Counter(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
 		noun:  "counter",
 		parse: parseCounter,
-		decidable: func(k *key) int {
+		decidable: func(k *key) *key {
 			if other := slices.IndexFunc(k.ops, func(o op) bool { return o.kind == counterAdd && o.n != 1 }); other >= 0 {
-				return other
+				return k.knownAt(other)
 			}
-			return len(k.ops)
+			return k
 		},
 		decide:     decideCounter,
-		explain:    (*key).wrongSum,
+		refute:     refuteCounter,
+		commutes:   true,
+		passed:     func(k *key, state any, read *op) bool { return k.sums.down == 0 && state.(int64) > read.n },
 		checkFinal: checkFinalCounter,
 		start:      func(*key) any { return int64(0) },
 		showState:  func(_ *key, state any) string { return fmt.Sprint(state) },
@@ -79,14 +81,10 @@ func parseCounter(k *key, from *history.Operation, o *op) (bool, error) {
 // sums a counter stays in every order of its adds. If they exceed 64 bits, the key is not judged,
 // because the model does not define whether such a counter stops, fails or wraps around.
 func (k *key) addToSums(n int64) error {
-	sum := &k.sums[0]
-	if n < 0 {
-		sum = &k.sums[1]
-	}
-	if n > 0 && *sum > math.MaxInt64-n || n < 0 && *sum < math.MinInt64-n {
+	if n > 0 && k.sums.up > math.MaxInt64-n || n < 0 && k.sums.down < math.MinInt64-n {
 		return fmt.Errorf("with this add of %d the sum of all adds may exceed 64 bits", n)
 	}
-	*sum += n
+	k.sums.add(n)
 	return nil
 }
 
@@ -258,12 +256,29 @@ func (k *key) tooMuch(read int32) *finding {
 	if asked > 0 {
 		only = "only " + checker.ShowCount(int(asked), "add") + " of 1"
 	}
-	f.Message = fmt.Sprintf("%s, although %s had been called by then", k.describe(r), only)
-	if f.Name == checker.DirtyRead && k.fails > 0 {
-		f.Message += fmt.Sprintf(", apart from %d that failed", k.fails)
-	}
+	f.Message = fmt.Sprintf("%s, although %s had been called by then%s", k.describe(r), only, k.apartFromFailed(r.ret))
 	f.Proof = "a counter never shows more than the sum of its adds, in any order of the operations."
 	return f
+}
+
+// refused returns the number of failed adds that were called before an event, and the sum of those
+// above zero.
+func (k *key) refused(event int64) (n int, sum int64) {
+	for _, at := range k.fails {
+		if o := &k.h.Operations[at]; o.Call < event {
+			amount, _ := wholeNumber(o.Input) // parseCounter has checked it
+			n, sum = n+1, saturated(sum, max(amount, 0))
+		}
+	}
+	return n, sum
+}
+
+// apartFromFailed returns ", apart from 2 that failed", or nothing.
+func (k *key) apartFromFailed(event int64) string {
+	if n, _ := k.refused(event); n > 0 {
+		return fmt.Sprintf(", apart from %d that failed", n)
+	}
+	return ""
 }
 
 // belowNothing returns the finding of a read below 0.
@@ -271,8 +286,9 @@ func (k *key) belowNothing(read *op) *finding {
 	r := k.source(read)
 	return &finding{
 		Name: checker.DirtyRead, Focus: r, Ops: []*history.Operation{r},
-		Message: fmt.Sprintf("%s, although no negative add had been called by then", k.describe(read)),
-		Proof:   "a counter without negative adds is never below 0.",
+		Message: fmt.Sprintf("%s, although no negative add had been called by then%s", k.describe(read),
+			k.apartFromFailed(read.ret)),
+		Proof: "a counter without negative adds is never below 0.",
 	}
 }
 
@@ -284,7 +300,7 @@ func (k *key) surplus(by, event int64) string {
 		return checker.DirtyRead
 	}
 	again := slices.ContainsFunc(k.ops, func(o op) bool { return o.kind == counterAdd && k.source(&o).Attempts() > 1 })
-	if by > int64(len(k.ops)) || by <= int64(k.fails) && !again {
+	if _, refused := k.refused(event); by > max(int64(len(k.ops)), k.sums.up) || by <= refused && !again {
 		return checker.DirtyRead
 	}
 	return checker.DuplicateApply

@@ -88,7 +88,7 @@ func (k *key) lostAdds(held, least int64) *finding {
 			}
 		}
 	}
-	f.Message = fmt.Sprintf("at the end %s = %d on every node that answered, although %s with a sum of %d "+
+	f.Message = fmt.Sprintf("at the end %s was at most %d on every node that answered, although %s with a sum of %d "+
 		"had been acknowledged: the last was %s",
 		checker.ShowKey(k.name), held, checker.ShowCount(adds, "add"), least, checker.ShowWrite(last)+checker.ShowPlace("at",
 			last)+", at "+checker.ShowTime(last.ReturnTime))

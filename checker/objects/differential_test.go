@@ -3,6 +3,7 @@ package objects
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"testing"
 	"time"
@@ -50,20 +51,18 @@ func (w reference) judge(h *history.History) (checkertest.Judgement, error) {
 		if plain = plain && linearizable; j.Verdict == checker.Unknown {
 			j.Verdict = map[bool]checker.Verdict{true: checker.Valid, false: checker.Invalid}[linearizable]
 		}
-		if s := k.object.search; s != nil {
-			var p search.Problem
-			s(k.ops).Continue(&p, time.Now().Add(time.Minute))
-			if own = own && p.Verdict == checker.Valid; p.Verdict == checker.Unknown {
-				return checkertest.Judgement{}, errors.New("undecided by its own search")
-			}
+		var p search.Problem
+		j.search(k.ops).Continue(&p, time.Now().Add(time.Minute))
+		switch own = own && p.Verdict == checker.Valid; {
+		case p.Verdict == checker.Unknown:
+			return checkertest.Judgement{}, errors.New("undecided by its own search")
+		case p.Verdict == checker.Invalid && (mustAsk(k, k.beginning(p.Bad)) || !mustAsk(k, k.beginning(p.Good))):
+			return checkertest.Judgement{}, fmt.Errorf("wrong beginnings: %d are good, and %d bad", p.Good, p.Bad)
 		}
 		tightened = tightened && mustAsk(k, k.tighten(k.ops))
 		judged = append(judged, j)
 	}
-	got := map[string]bool{"porcupine": plain, "porcupine, tightened": tightened}
-	if c.object.search != nil {
-		got["own search"] = own
-	}
+	got := map[string]bool{"porcupine": plain, "porcupine, tightened": tightened, "own search": own}
 	decided := checker.Compose(quick...)
 	if decided != checker.Unknown {
 		got["without a search"] = decided == checker.Valid

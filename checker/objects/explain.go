@@ -10,13 +10,17 @@ import (
 	"schism/history"
 )
 
-// searchProof looks for a short proof among all operations of a key that Porcupine judged. If there
+// searchProof looks for a short proof among all operations of a key that a search judged. If there
 // is no time to shorten it, the proof is the whole beginning.
 func (j *judgement) searchProof(b engine.Budget) *finding {
 	k := j.key
-	p := &prover{key: k, guard: b.Guard}
+	p := &prover{judgement: j, guard: b.Guard}
 	ats := k.withWriters(p.shorten(j.Bad, min(b.Time, shrinkTime)))
-	focus := k.lastAnswer(ats)
+	return k.unordered(k.lastAnswer(ats), ats)
+}
+
+// unordered returns the finding of operations that fit no order.
+func (k *key) unordered(focus *op, ats []int32) *finding {
 	f := &finding{Name: checker.NonLinearizable, Focus: k.source(focus)}
 	for _, at := range ats {
 		f.Ops = append(f.Ops, k.source(&k.ops[at]))

@@ -1,7 +1,9 @@
 package objects
 
 import (
+	"cmp"
 	"context"
+	"runtime"
 
 	"github.com/anishathalye/porcupine"
 
@@ -41,9 +43,12 @@ func (j *judgement) Decide(ctx context.Context) {
 		return
 	}
 	if o.decide != nil {
-		n := o.decidable(k)
-		found, whole := o.decide(k.knownAt(n)) // later operations cannot undo what is wrong here
-		if len(found) > 0 || whole && n == len(k.ops) {
+		part := k
+		if o.decidable != nil {
+			part = o.decidable(k)
+		}
+		found, whole := o.decide(part)
+		if len(found) > 0 || whole && part == k {
 			j.decided(checker.Valid, found)
 			return
 		}
@@ -60,16 +65,25 @@ func (j *judgement) Decide(ctx context.Context) {
 			return
 		}
 	}
-	if j.NewOwn != nil {
-		j.Own = j.NewOwn()
-	}
 	if o.chooseUnknown != nil {
 		if chosen := o.chooseUnknown(k); chosen != nil {
 			if found, _ := o.decide(chosen); len(found) == 0 {
 				j.decided(checker.Valid, nil)
+				return
 			}
 		}
 	}
+	j.Own = j.search(k.ops)
+}
+
+// search returns the search for an order of some operations of the key, or nil.
+func (j *judgement) search(ops []op) search.Search {
+	if own := j.key.object.search; own != nil {
+		return own(ops)
+	}
+	// The keys that are searched at one time share half of the memory.
+	jobs := cmp.Or(j.limits.Jobs, runtime.GOMAXPROCS(0))
+	return newOrderSearch(j.key, ops, int(cmp.Or(j.limits.Memory, engine.DefaultMemory)/2)/max(jobs, 2))
 }
 
 func (j *judgement) decided(v checker.Verdict, found []*finding) {

@@ -48,8 +48,8 @@ type key struct {
 	texts     []string         // number of a value → its text
 	registers map[string]int32 // for a group of registers: name → number
 	failed    map[int32]int32  // value → a failed operation with it, as index in the history
-	fails     int              // number of changing operations that failed
-	sums      [2]int64         // for a counter: the sums of all positive and of all negative adds that may have happened
+	fails     []int32          // changing operations that failed, as indexes in the history
+	sums      sums             // for a counter: of all adds that may have happened
 }
 
 func byKey(h *history.History) []*key {
@@ -100,7 +100,7 @@ func (k *key) fail(o *op) {
 	if !o.changes {
 		return
 	}
-	k.fails++
+	k.fails = append(k.fails, o.at)
 	k.failed[o.value] = o.at
 	for _, a := range o.txn {
 		k.failed[a.value] = o.at
@@ -159,19 +159,21 @@ func (k *key) knownAt(n int) *key {
 	return &then
 }
 
-// firstRepeat returns the index of the first operation of a kind that repeats a value, or the
-// number of operations if there is none.
-func (k *key) firstRepeat(kind int8) int {
-	done := make([]bool, len(k.texts))
+// withoutRepeats returns the key without all operations on the values that several operations of a
+// kind have. It is the key itself if there are none.
+func (k *key) withoutRepeats(kind int8) *key {
+	times := make([]int, len(k.texts))
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == kind {
-			if done[o.value] {
-				return i
-			}
-			done[o.value] = true
+			times[o.value]++
 		}
 	}
-	return len(k.ops)
+	if !slices.ContainsFunc(times, func(n int) bool { return n > 1 }) {
+		return k
+	}
+	part := *k
+	part.ops = slices.DeleteFunc(slices.Clone(k.ops), func(o op) bool { return o.value != none && times[o.value] > 1 })
+	return &part
 }
 
 // tighten leaves out unknown operations that no other operation can have observed.

@@ -1,10 +1,10 @@
 package objects
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"schism/checker"
@@ -13,70 +13,75 @@ import (
 
 const (
 	// maxPuts limits the puts in a proof, so that it stays readable.
-	maxPuts = 3
-	// maxComparisons limits the comparisons of a text with the written ones. Beyond the limit
-	// Porcupine decides.
+	maxPuts = 12
+	// maxComparisons limits the comparisons of a text with the written ones. Beyond the limit a
+	// search decides.
 	maxComparisons = 2_000_000
 )
 
 // refuteKV looks for a get that does not show a text that was written before it began.
 //
-// Theorem: let a put or append of s return before a get is called, and let every other put return
-// before this write is called. Then only appends can follow the write, and they leave s in its
-// place. So the get must contain s.
+// Theorem: a get shows the text of the last put and what was appended to it. So this put is one of
+// its sources: the puts that were called before the get returned, and whose text begins that of the
+// get. Let a put or append of s be called after all sources have returned, and return before the
+// get is called. Then only appends can follow it, and they leave s in its place. So the get must
+// contain s.
 //
-// The check is incomplete, and skips keys with more than a few puts.
+// The check is incomplete: nothing follows for a get that has a source without an answer.
 func refuteKV(_ context.Context, k *key) []*finding {
-	var writes, puts []int32
+	var writes []int32
+	puts, lengths := make(map[string][]int32), make(map[int]bool)
 	for i := range k.ops {
-		switch o := &k.ops[i]; {
-		case o.kind == kvPut:
-			puts = append(puts, int32(i))
-			writes = append(writes, int32(i))
-		case o.kind == kvAppend:
+		o := &k.ops[i]
+		if o.kind == kvPut {
+			puts[o.text], lengths[len(o.text)] = append(puts[o.text], int32(i)), true
+		}
+		if o.changes && !o.unknown() {
 			writes = append(writes, int32(i))
 		}
 	}
-	if len(puts) > maxPuts {
-		return nil
-	}
-	writes = slices.DeleteFunc(writes,
-		func(w int32) bool { return k.ops[w].unknown() || k.ops[w].text == "" || k.mayBeReplaced(w, puts) })
-	slices.SortFunc(writes, func(a, b int32) int { return cmp.Compare(k.ops[a].ret, k.ops[b].ret) })
 	looks := 0
-	for i := range k.ops {
+	for i := 0; i < len(k.ops) && looks < maxComparisons; i++ {
 		get := &k.ops[i]
 		if get.kind != kvGet {
 			continue
 		}
-		for _, w := range writes {
-			if k.ops[w].ret > get.call || looks > maxComparisons {
+		var sources []int32
+		since := int64(none)
+		for n := range lengths {
+			if looks++; n > len(get.text) {
+				continue
+			}
+			for _, p := range puts[get.text[:n]] {
+				if looks++; k.ops[p].call > get.ret {
+					break
+				}
+				sources, since = append(sources, p), max(since, k.ops[p].ret)
+			}
+		}
+		for _, w := range writes[sort.Search(len(writes), func(i int) bool { return k.ops[writes[i]].call > since }):] {
+			if looks++; k.ops[w].call > get.call {
 				break
 			}
-			if looks++; !strings.Contains(get.text, k.ops[w].text) {
-				return []*finding{k.missingText(int32(i), w, puts)}
+			if k.ops[w].ret < get.call && !strings.Contains(get.text, k.ops[w].text) {
+				return []*finding{k.missingText(int32(i), w, sources)}
 			}
 		}
 	}
 	return nil
 }
 
-// mayBeReplaced reports whether another put may come after a write.
-func (k *key) mayBeReplaced(w int32, puts []int32) bool {
-	return slices.ContainsFunc(puts, func(p int32) bool { return p != w && k.ops[p].ret > k.ops[w].call })
-}
-
-func (k *key) missingText(get, write int32, puts []int32) *finding {
+func (k *key) missingText(get, write int32, sources []int32) *finding {
 	f := &finding{Name: checker.StaleRead, Focus: k.source(&k.ops[get])}
 	w := k.source(&k.ops[write])
 	f.Ops = []*history.Operation{f.Focus, w}
-	for _, p := range puts {
-		if p != write {
-			f.Ops = append(f.Ops, k.source(&k.ops[p]))
-		}
+	slices.Sort(sources)
+	for _, p := range sources[max(0, len(sources)-maxPuts):] {
+		f.Ops = append(f.Ops, k.source(&k.ops[p]))
 	}
 	f.Message = fmt.Sprintf("%s, without %s, although %s", k.describe(&k.ops[get]), checker.ShowValue(w.Input),
 		hadBeen(w, f.Focus))
-	f.Proof = "every other put had ended before that write began, and appends remove nothing."
+	f.Proof = "no put that this text begins with can have taken effect between that write and the read, and appends " +
+		"remove nothing."
 	return f
 }

@@ -22,8 +22,7 @@ const (
 func MaxRegister(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
 		noun: "max-register", parse: parseMax, decide: decideMax,
-		decidable: func(k *key) int { return len(k.ops) },
-		start:     func(*key) any { return int64(math.MinInt64) },
+		start: func(*key) any { return int64(math.MinInt64) },
 		step: func(_ *key, state any, o *op) (any, bool) {
 			held := state.(int64)
 			if o.kind == maxWrite {

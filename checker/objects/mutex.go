@@ -20,13 +20,14 @@ const (
 // operations names the owner. Without values, any client may release a held lock. Failed operations
 // changed nothing.
 //
-// If every owner acquires the lock once, zones decide it in O(n log n). Otherwise Porcupine decides
-// it.
+// If every owner acquires the lock once, zones decide it in O(n log n). Otherwise it is decided as
+// a register.
 func Mutex(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
 		noun: "lock", parse: parseLock, decide: decideLock, observed: observedOfLock, explain: (*key).twoAtOnce,
-		decidable: func(k *key) int { return k.firstRepeat(lockAcquire) },
-		start:     func(*key) any { return int32(none) },
+		decidable:  func(k *key) *key { return k.withoutRepeats(lockAcquire) },
+		decideMore: decideAsRegister,
+		start:      func(*key) any { return int32(none) },
 		showState: func(k *key, state any) string {
 			if state.(int32) == none {
 				return "free"
@@ -187,16 +188,6 @@ func (k *key) twoHolders(a, b *hold) *finding {
 	f.Message = fmt.Sprintf("%s, although %s%s", k.describeHold(late), k.describeHold(early), k.describeRelease(early))
 	f.Proof = "a lock has one holder at a time, and neither of these two holds can come before the other."
 	return f
-}
-
-// twoAtOnce explains an acquire that fits no order, because another client held the lock.
-func (k *key) twoAtOnce(f *finding, focus *op, ats []int32) bool {
-	if focus.kind != lockAcquire || len(ats) < 2 {
-		return false
-	}
-	f.Name = checker.SplitBrain
-	f.Message = k.describe(focus) + ", although it was held in every order with " + k.listOthers(focus, ats)
-	return true
 }
 
 func (k *key) describeHold(h *hold) string {

@@ -22,11 +22,12 @@ type object struct {
 	// parse fills in o from an operation of the history. It gets operations with an answer and
 	// operations that may have happened. keep is false if the operation says nothing about the object.
 	parse func(k *key, from *history.Operation, o *op) (keep bool, err error)
-	// decidable returns how many of the first operations decide can judge. decide returns the reasons
-	// why these are not linearizable. If whole is true and there is no reason, they are linearizable.
-	// Both are nil if there is no near-linear check.
-	decidable func(*key) int
-	decide    func(*key) (reasons []*finding, whole bool)
+	// decidable returns the part of a key that decide can judge, which is linearizable if the key is.
+	// nil: it is the whole key.
+	decidable func(*key) *key
+	// decide returns the reasons why a key is not linearizable. If whole is true and there is no
+	// reason, it is linearizable. nil: there is no near-linear check.
+	decide func(*key) (reasons []*finding, whole bool)
 	// refute returns reasons that are certain even if decide cannot judge the key. Without a reason
 	// the key stays undecided. nil: there is no such check.
 	refute func(context.Context, *key) []*finding
@@ -37,9 +38,13 @@ type object struct {
 	// it. If the result is linearizable, so is the key. If not, the key stays undecided. nil: there is
 	// no such choice.
 	chooseUnknown func(*key) *key
-	// search returns a search that is faster than Porcupine, or nil. nil: there is none.
+	// search returns a search that is made for this object, or nil. nil: orderSearch is used.
 	search func([]op) search.Search
-	// explain gives the proof that Porcupine found a name and a message. nil: it gets the default
+	// commutes says that the order of two changes makes no difference. passed reports whether no
+	// changes can lead from a state to a read, and may be nil. Both only shorten orderSearch.
+	commutes bool
+	passed   func(k *key, state any, read *op) bool
+	// explain gives the proof that a search found a name and a message. nil: it gets the default
 	// ones.
 	explain func(k *key, f *finding, focus *op, ats []int32) bool
 	// checkFinal compares the key with the final states of the nodes. nil: there is no such check.

@@ -24,12 +24,11 @@ const projectTime = 2 * time.Second
 // direction.
 //
 // The check is incomplete: two registers may each be linearizable, but not together. A register is
-// left out if a value was written to it twice, or if one transaction wrote to it twice, because it
-// cannot be decided in nearly linear time.
+// left out if one transaction wrote to it twice, because only the last value would count as written.
 func refuteByRegister(ctx context.Context, k *key) []*finding {
 	alone := *k.h
 	alone.Operations, alone.Faults, alone.Roles = nil, nil, nil // messages get these later
-	p := projection{alone: &alone, hard: make(map[string]bool), written: make(map[[2]string]bool)}
+	p := projection{alone: &alone, hard: make(map[string]bool)}
 	all := k.transactions()
 	for i := range all {
 		p.add(&all[i])
@@ -47,9 +46,8 @@ func refuteByRegister(ctx context.Context, k *key) []*finding {
 
 // projection holds the operations that transactions did on single registers.
 type projection struct {
-	alone   *history.History
-	hard    map[string]bool
-	written map[[2]string]bool // register and value → the value was written there
+	alone *history.History
+	hard  map[string]bool
 }
 
 // add splits a transaction. A read after a write in the same transaction proves nothing about other
@@ -69,10 +67,8 @@ func (p *projection) add(from *history.Operation) {
 			if shown {
 				one.F, one.Input = history.CAS, history.Pair(a.Value, all[to].Value)
 			}
-			id := [2]string{a.Register, history.Text(all[to].Value)}
 			again := slices.ContainsFunc(all[to+1:], func(b history.Access) bool { return of(b) && b.Kind == history.Writes })
-			p.hard[a.Register] = p.hard[a.Register] || again || p.written[id]
-			p.written[id] = true
+			p.hard[a.Register] = p.hard[a.Register] || again
 		} else if !shown {
 			continue
 		}
@@ -86,10 +82,14 @@ func messageBody(a checker.Anomaly) string {
 	return strings.TrimSuffix(message, ".")
 }
 
+// asTransactions rewords a message about a register: its cas are transactions that read and write.
+var asTransactions = strings.NewReplacer("'s cas changed ", "'s transaction changed ", "'s cas of ", "'s change of ",
+	" cas of ", " changes of ", " a cas from ", " a change from ")
+
 // ofRegister turns an anomaly of a single register into a finding of the group. The same operations
 // prove it.
 func (k *key) ofRegister(a checker.Anomaly) *finding {
-	f := &finding{Name: a.Name, Message: messageBody(a), Proof: "register " +
+	f := &finding{Name: a.Name, Message: asTransactions.Replace(messageBody(a)), Proof: "register " +
 		checker.ShowKey(a.Key) + " alone, without the others, allows no order of these operations."}
 	for _, call := range a.Ops {
 		o := operationAt(k.h.Operations, call)

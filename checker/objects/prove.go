@@ -12,13 +12,13 @@ import (
 const (
 	// shrinkTime limits the search for a short proof on one key. A longer proof is correct too.
 	shrinkTime = 2 * time.Second
-	// proveTime limits one call of Porcupine for a proof.
+	// proveTime limits one search for a proof.
 	proveTime = 250 * time.Millisecond
 )
 
 // prover decides whether some operations of a key prove on their own that it is not linearizable.
 type prover struct {
-	key   *key
+	*judgement
 	guard *search.Guard
 }
 
@@ -26,7 +26,7 @@ type prover struct {
 // Other operations that change the object may have happened at any time after their call, or never,
 // and their answers do not count. An order of all operations would also be an order of these. It
 // follows that the operations are illegal on their own, because the others may never have happened.
-// If Porcupine does not decide within the limit, nothing is proved.
+// If no search decides within the limit, nothing is proved.
 func (p *prover) proves(ats []int32, limit time.Duration) bool {
 	k := p.key
 	end, next := int64(0), 0
@@ -50,9 +50,9 @@ func (p *prover) proves(ats []int32, limit time.Duration) bool {
 		}
 		ops = append(ops, o)
 	}
-	if k.object.search != nil {
+	if s := p.search(ops); s != nil {
 		var own search.Problem
-		if k.object.search(ops).Continue(&own, time.Now().Add(limit)); own.Verdict != checker.Unknown {
+		if s.Continue(&own, time.Now().Add(limit)); own.Verdict != checker.Unknown {
 			return own.Verdict == checker.Invalid
 		}
 	}

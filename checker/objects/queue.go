@@ -28,13 +28,13 @@ const (
 //
 // If every value is enqueued at most once and every dequeue has an answer, comparing pairs of
 // values decides the queue in O(n log n). It also decides queues in which the remaining values can
-// be assigned to the dequeues without an answer. Porcupine decides the others.
+// be assigned to the dequeues without an answer. A search decides the others.
 func Queue(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
-		noun: "queue", parse: parseQueue, refute: neverEnqueued, observed: observedInQueue,
+		noun: "queue", parse: parseQueue, refute: refuteQueue, observed: observedInQueue,
 		decide:        func(k *key) ([]*finding, bool) { return decideQueue(k, true) },
 		chooseUnknown: func(k *key) *key { return chooseQueue(k, true) },
-		decidable:     func(k *key) int { return k.firstRepeat(queueEnqueue) },
+		decidable:     func(k *key) *key { return k.withoutRepeats(queueEnqueue) },
 		start:         func(*key) any { return "" },
 		step:          stepQueue,
 		showState:     showElements,

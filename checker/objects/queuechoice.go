@@ -19,7 +19,7 @@ import (
 // a search has to try all of them: 166 operations with a few dequeues that were cut off by the
 // death of all nodes took more than 2 GB.
 func chooseQueue(k *key, ordered bool) *key {
-	if k.firstRepeat(queueEnqueue) < len(k.ops) {
+	if k.withoutRepeats(queueEnqueue) != k {
 		return nil
 	}
 	q := newQueueValues(k)

@@ -22,7 +22,7 @@ func TestQueue_Choice(t *testing.T) {
 		g := &generator{reference: w, Rand: r, Shape: s, state: w.start, holds: make(map[history.Process]string)}
 		h := &history.History{Operations: s.Play(r, g)}
 		for _, k := range c.normalize(h) {
-			if k.firstRepeat(queueEnqueue) < len(k.ops) || len(newQueueValues(k).unanswered) == 0 {
+			if k.withoutRepeats(queueEnqueue) != k || len(newQueueValues(k).unanswered) == 0 {
 				continue
 			}
 			valid := mustAsk(k, k.ops)

@@ -30,6 +30,38 @@ func neverEnqueued(_ context.Context, k *key) []*finding {
 	return nil
 }
 
+// refuteQueue finds the first value that was dequeued more often than clients had asked to enqueue
+// it by then.
+func refuteQueue(ctx context.Context, k *key) []*finding {
+	if found := neverEnqueued(ctx, k); found != nil {
+		return found
+	}
+	enqueues, dequeues := make([][]*op, len(k.texts)), make([][]*op, len(k.texts))
+	var answered []*op
+	for i := range k.ops {
+		if o := &k.ops[i]; o.kind == queueEnqueue {
+			enqueues[o.value] = append(enqueues[o.value], o)
+		} else if o.value != none {
+			answered = append(answered, o)
+		}
+	}
+	slices.SortFunc(answered, func(a, b *op) int { return cmp.Compare(a.ret, b.ret) })
+	for _, d := range answered {
+		n, in := len(dequeues[d.value]), enqueues[d.value]
+		if dequeues[d.value] = append(dequeues[d.value], d); n < len(in) && in[n].call < d.ret {
+			continue
+		}
+		f := &finding{Name: checker.DuplicateApply, Focus: k.source(d), Proof: "each enqueue is dequeued at most once."}
+		for _, o := range slices.Concat(in[:n], dequeues[d.value]) {
+			f.Ops = append(f.Ops, k.source(o))
+		}
+		f.Message = fmt.Sprintf("%s, so it came out %d times, although only %s of it can have taken effect by then",
+			k.describe(d), n+1, checker.ShowCount(n, "enqueue"))
+		return []*finding{f}
+	}
+	return nil
+}
+
 // A value that was enqueued for certain, and that no answer shows, either still is in the queue, or
 // a dequeue without an answer took it, or it is lost.
 //
@@ -39,7 +71,7 @@ func neverEnqueued(_ context.Context, k *key) []*finding {
 // took it, which was called before the operation returned. Each such dequeue took at most one
 // value, so there cannot be more such values than such dequeues.
 //
-// The check is incomplete: Porcupine decides which values those dequeues took.
+// The check is incomplete: a search decides which values those dequeues took.
 
 // unseen returns the enqueues of values that no answer shows, in the order of their returns.
 func (q *queueValues) unseen() []int32 {

@@ -191,10 +191,6 @@ func TestRefute_BeforeItRecurs(t *testing.T) {
 			0 1 add 1
 			2 3 read - 0
 			4 5 add 2`, checker.StaleRead},
-		"a set": {Set, `
-			0 1 add 1
-			2 3 read - []
-			4 5 add 1`, checker.LostWrite},
 		"a lock": {Mutex, `
 			0 1 acquire 1
 			2 3 acquire 2

@@ -2,7 +2,6 @@ package objects
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -21,13 +20,11 @@ const (
 // Set judges every key as a set that only grows, with add (history.Add; also history.Append, for a
 // list whose order does not matter) and read (history.Read), which returns all elements.
 //
-// If every element is added at most once, layers decide the set, in a time linear in the size of
-// the history and its lists. Porcupine decides the others, unless a read is wrong in every order.
+// Layers decide every set, in a time linear in the size of the history and its lists.
 func Set(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
-		noun: "set", parse: parseSet, decide: decideSet, refute: refuteSet, checkFinal: checkFinalSet,
+		noun: "set", parse: parseSet, decide: decideSet, checkFinal: checkFinalSet,
 		observed:  observedInSet,
-		decidable: func(k *key) int { return k.firstRepeat(setAdd) },
 		start:     func(*key) any { return "" },
 		step:      stepSet,
 		showState: showElements,
@@ -38,32 +35,6 @@ func Set(l checker.Limits) checker.Checker {
 			return fmt.Sprintf("read %s = %s", checker.ShowKey(k.name), k.showSet(o.list))
 		},
 	}}
-}
-
-// refuteSet finds the first read that shows an element that no client had asked to add by then. It
-// works even if elements are added repeatedly.
-func refuteSet(_ context.Context, k *key) []*finding {
-	first := make([]int32, len(k.texts))
-	for v := range first {
-		first[v] = none
-	}
-	for i := len(k.ops) - 1; i >= 0; i-- {
-		if o := &k.ops[i]; o.kind == setAdd {
-			first[o.value] = int32(i)
-		}
-	}
-	for i := range k.ops {
-		o := &k.ops[i]
-		for _, v := range o.list {
-			switch add := first[v]; {
-			case add == none:
-				return []*finding{k.neverAdded(k.source(o), k.describe(o), v)}
-			case k.ops[add].call > o.ret:
-				return []*finding{(&layers{key: k}).early([2]int32{add, int32(i)})}
-			}
-		}
-	}
-	return nil
 }
 
 func parseSet(k *key, from *history.Operation, o *op) (bool, error) {
@@ -159,7 +130,7 @@ func unpack(s string) []int32 {
 	return list
 }
 
-// decideSet is the near-linear check of a set whose elements are added once each.
+// decideSet is the near-linear check of a set.
 //
 // Theorem: the history is linearizable iff
 //
@@ -173,6 +144,10 @@ func unpack(s string) []int32 {
 // The order of the places is forced. Within one place, operations can follow the order of their
 // calls. An add without an answer counts if a read shows its element, but it has no return of its
 // own. Otherwise it is free.
+//
+// Several adds of one element count as one, with the first of their calls and the first of their
+// returns. The element can appear at any moment between the two, and at no other: the add that was
+// called first is open then, and the others can follow it without an effect.
 //
 // Sources: the set-full checker of Jepsen only checks the second half of the third condition; the
 // chain is that of Emmi and Enea for collections (Sound, complete and tractable linearizability
@@ -192,7 +167,8 @@ func decideSet(k *key) (reasons []*finding, whole bool) {
 // layers holds the order of the reads and elements of a set.
 type layers struct {
 	key       *key
-	writer    []int32 // by element: the operation that may have added it, or none
+	writer    []int32 // by element: the add of it that was called first, or none
+	acked     []int32 // by element: the add of it that returned first, or none
 	layer     []int32 // by element, from 1 on; 0: no read shows it
 	reads     []int32 // in the order of the chain
 	place     []int32 // for each of these reads: the last layer that it shows
@@ -203,12 +179,15 @@ type layers struct {
 func newLayers(k *key) *layers {
 	l := &layers{key: k, writer: make([]int32, len(k.texts)), layer: make([]int32, len(k.texts)),
 		lastSeen: make([]int64, len(k.texts))}
+	l.acked = make([]int32, len(k.texts))
 	for v := range l.writer {
-		l.writer[v], l.lastSeen[v] = none, none
+		l.writer[v], l.acked[v], l.lastSeen[v] = none, none, none
 	}
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == setAdd {
-			l.writer[o.value] = int32(i)
+			if l.acked[o.value] = k.earlier(l.acked[o.value], int32(i)); l.writer[o.value] == none {
+				l.writer[o.value] = int32(i)
+			}
 		} else {
 			l.reads = append(l.reads, int32(i))
 		}
@@ -278,7 +257,7 @@ func (l *layers) inOrder() []placed {
 		case w == none:
 		case l.layer[v] != 0:
 			all = append(all, placed{2*l.layer[v] - 1, w})
-		case !l.key.ops[w].unknown():
+		case !l.key.ops[l.acked[v]].unknown():
 			all = append(all, placed{2*last + 1, w})
 		}
 	}
@@ -304,8 +283,8 @@ func (l *layers) sweep() []*finding {
 			w.compare(k, p.op, add, read)
 		}
 		for _, p := range all[begin:end] {
-			if k.ops[p.op].kind == setAdd {
-				add = k.earlier(add, p.op)
+			if o := &k.ops[p.op]; o.kind == setAdd {
+				add = k.earlier(add, l.acked[o.value])
 			} else {
 				read = k.earlier(read, p.op)
 			}

@@ -159,7 +159,7 @@ func (l *layers) withLoss(first *finding) []*finding {
 func (l *layers) missing() (w violations) {
 	k := l.key
 	var adds []int32
-	for _, w := range l.writer {
+	for _, w := range l.acked {
 		if w != none {
 			adds = append(adds, w)
 		}
@@ -197,9 +197,10 @@ func (k *key) shownTwice(by *history.Operation, did string, v int32) *finding {
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == setAdd && o.value == v {
 			f.Ops = append(f.Ops, k.source(o))
-			f.Message += fmt.Sprintf(", although %s was one operation", checker.ShowWrite(k.source(o)))
-			break
 		}
+	}
+	if len(f.Ops) == 2 {
+		f.Message += fmt.Sprintf(", although %s was one operation", checker.ShowWrite(f.Ops[1]))
 	}
 	f.Proof = "an element is in a set at most once, however often its client sends it."
 	return f

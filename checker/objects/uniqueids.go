@@ -13,12 +13,14 @@ import (
 func UniqueIDs(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
 		noun: "generator", parse: parseID, decide: decideIDs,
-		decidable: func(k *key) int { return len(k.ops) },
-		start:     func(*key) any { return "" },
+		start: func(*key) any { return "" },
 		step: func(_ *key, state any, o *op) (any, bool) {
 			given := unpack(state.(string))
 			at, again := slices.BinarySearch(given, o.value)
-			return pack(slices.Insert(given, at, o.value)), !again
+			if again {
+				return state, o.unknown()
+			}
+			return pack(slices.Insert(given, at, o.value)), true
 		},
 		showState: showElements,
 		describe: func(k *key, o *op) string {

@@ -41,12 +41,16 @@ func hopeless(key string, ops, clients int, index *int64) []history.Operation {
 			*index++
 		}
 	}
-	last := history.Operation{Process: 0, Key: key, F: history.Read, Output: history.Int(0), Call: *index,
-		Return: *index + 1, Outcome: history.OK}
-	again := last
-	again.Output, again.Call, again.Return = history.Int(1), last.Call+2, last.Return+2
-	*index += 4
-	return append(all, last, again)
+	for v := range int64(2) { // one write of each value cannot explain 0, 1, 0, 1
+		all = append(all, history.Operation{Process: history.Process(1 + v), Key: key, F: history.Write,
+			Input: history.Int(v), Call: *index + v, Return: *index + 10 + v, Outcome: history.OK})
+	}
+	for i := range int64(4) {
+		all = append(all, history.Operation{Key: key, F: history.Read, Output: history.Int(i % 2),
+			Call: *index + 2 + 2*i, Return: *index + 3 + 2*i, Outcome: history.OK})
+	}
+	*index += 12
+	return all
 }
 
 // mixed returns two hopeless keys, and two easy ones that zones cannot judge. One of the easy ones

@@ -1,6 +1,7 @@
 package register
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/checker/checkertest"
 	"schism/checker/engine"
+	"schism/checker/nodes"
 	"schism/checker/search"
 	"schism/history"
 )
@@ -44,10 +46,14 @@ func FuzzEveryWayAgrees(f *testing.F) {
 func judge(h *history.History) (checkertest.Judgement, error) {
 	k := split(h)[0]
 	j := newJudgement(k)
-	j.Verdict = checker.Invalid
+	j.finals = nodes.EndOf(h).States
+	j.Decide(context.Background())
 	got := map[string]bool{"porcupine": mustSearch(k.ops), "porcupine, tightened": mustSearch(k.tighten())}
 	if k.refute() != nil {
 		got["refuted"] = false
+	}
+	if j.Verdict != checker.Unknown {
+		got["without a search"] = j.Verdict == checker.Valid
 	}
 	for name, l := range map[string]limits{"frontier": usual, "narrow frontier": {narrow: 1, widest: 4096, apart: 2}} {
 		s := newOrderSearch(k, l)
@@ -57,14 +63,11 @@ func judge(h *history.History) (checkertest.Judgement, error) {
 		}
 	}
 	quick := k.unique && k.exact
-	if quick {
-		j.decideByZones()
-		got["zones"] = j.Verdict == checker.Valid
-	}
 	return checkertest.Judgement{Linearizable: got, Quick: quick, Explain: func(valid bool) ([]checker.Anomaly, error) {
 		if valid {
 			return nil, j.nothingWrong()
 		}
+		j.Verdict = checker.Invalid
 		for j.conflict == nil && j.Bad > 1 && !mustSearch(k.restrict(k.beginning(j.Bad-1)).tighten()) {
 			j.Bad-- // as the search would have found it
 		}

@@ -25,6 +25,7 @@ type finding struct {
 	with  int32 // the operation that contradicts the focus most directly, or none
 	kind  conflictKind
 	short bool // earlier writes are missing in the proof
+	times int  // how often the value came back, for the kind cameBack
 	// stale is set if the focus saw a value older than an acknowledged write (with).
 	stale *stale
 }
@@ -53,6 +54,9 @@ func (j *judgement) explain(g *search.Guard, limit time.Duration) []*finding {
 	if len(proved) > 0 {
 		return proved
 	}
+	if j.conflict != nil && j.conflict.kind == cameBack {
+		return []*finding{j.key.cameBack(j.conflict)} // a search would have to try every order to confirm it
+	}
 	if j.conflict != nil {
 		if f := j.toFinding(j.conflict); p.shorten(f, limit/4) {
 			return []*finding{f}
@@ -64,7 +68,7 @@ func (j *judgement) explain(g *search.Guard, limit time.Duration) []*finding {
 // shorten reports whether the operations of a finding prove it, and removes those that the proof
 // does not need.
 func (p *prover) shorten(f *finding, limit time.Duration) bool {
-	if !p.proves(f.ops, never, max(limit, proveTime)) {
+	if p.short = f.short; !p.proves(f.ops, never, max(limit, proveTime)) {
 		return false
 	}
 	f.ops = p.shrink(f.ops, never, limit, f.focus, f.with)
@@ -114,14 +118,20 @@ func lastReturn(k *key, ats []int32) int32 {
 	return last
 }
 
-// dirty finds the first operation that saw a value that was never written, or whose write failed.
+// dirty finds the first operation that saw a value that was never written, or whose only writes by
+// then failed.
 func (j *judgement) dirty() []*finding {
 	k := j.key
 	written := k.firstWriters()
 	first := int32(none)
 	for i := range k.ops {
 		o := &k.ops[i]
-		if v, ok := o.shows(); ok && v != initial && !o.unknown() && written[v] == none {
+		v, ok := o.shows()
+		if !ok || v == initial || o.unknown() {
+			continue
+		}
+		refused, failed := k.failed[v]
+		if w := written[v]; w == none || k.ops[w].call > o.ret && failed && k.h.Operations[refused].Call < o.ret {
 			j.Figures["dirty_reads"]++
 			if first == none {
 				first = int32(i)
@@ -154,9 +164,9 @@ func (j *judgement) stale() []*finding {
 	}{{checker.LostWrite, losses}, {checker.StaleRead, reads}} {
 		if len(of.all) > 0 {
 			s := j.key.clearest(of.all)
-			found = append(found, &finding{
-				name: of.name, key: j.key, ops: j.proofOf(s), focus: s.read, with: s.write, stale: &s,
-			})
+			f := &finding{name: of.name, key: j.key, focus: s.read, with: s.write, stale: &s}
+			f.ops, f.short = j.proofOf(s)
+			found = append(found, f)
 		}
 	}
 	return found
@@ -177,20 +187,13 @@ func (k *key) outdatedFor(s stale) time.Duration {
 }
 
 // proofOf returns the read, the newer write, and the operations that show that the value is older.
-func (j *judgement) proofOf(s stale) []int32 {
-	v, _ := j.key.ops[s.read].shows()
+func (j *judgement) proofOf(s stale) (ats []int32, short bool) {
 	if j.chains == nil {
-		ops := []int32{s.read, s.write}
-		for i := range j.key.ops {
-			if o := &j.key.ops[i]; o.writes() && o.to == v {
-				ops = append(ops, int32(i))
-			}
-		}
-		return sorted(ops)
+		return j.key.withWritesOf(s.read, s.read, s.write)
 	}
+	v, _ := j.key.ops[s.read].shows()
 	if s.plain {
-		ops := j.chains.withEvidence(s.read, j.chains.writer[v])
-		return sorted(append(ops, s.write))
+		return sorted(append(j.chains.withEvidence(s.read, j.chains.writer[v]), s.write)), false
 	}
-	return j.chains.withEvidence(s.read, s.write, j.chains.provenBy[v])
+	return j.chains.withEvidence(s.read, s.write, j.chains.provenBy[v]), false
 }

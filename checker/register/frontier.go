@@ -62,21 +62,32 @@ type event struct {
 	returns bool
 }
 
+// eventsOf returns the calls and the returns in their order.
+func eventsOf(ops []op) []event {
+	all := make([]event, 0, 2*len(ops))
+	for i := range ops {
+		o := &ops[i]
+		if all = append(all, event{at: o.call, op: int32(i)}); !o.unknown() {
+			all = append(all, event{at: o.ret, op: int32(i), returns: true})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.at, b.at) })
+	return all
+}
+
 // mostKinds limits the kinds of unanswered changes, because each state counts them.
 const mostKinds = 1000
 
 // newFrontier returns nil if the key has too many kinds of unanswered changes.
 func newFrontier(ops []op, values int) *frontier {
 	f := &frontier{
-		ops: ops, kind: make(map[change]int), replace: make(map[int32][]int),
+		ops: ops, events: eventsOf(ops), kind: make(map[change]int), replace: make(map[int32][]int),
 		readers: make([]uint64, values), writers: make([]uint64, values), refused: make([]uint64, values),
 	}
 	group := make(map[int32]int)
 	for i := range ops {
 		o := &ops[i]
-		f.events = append(f.events, event{at: o.call, op: int32(i)})
 		if !o.unknown() {
-			f.events = append(f.events, event{at: o.ret, op: int32(i), returns: true})
 			continue
 		}
 		c := o.change()
@@ -103,7 +114,6 @@ func newFrontier(ops []op, values int) *frontier {
 	if len(f.kinds) > mostKinds {
 		return nil
 	}
-	slices.SortStableFunc(f.events, func(a, b event) int { return cmp.Compare(a.at, b.at) })
 	f.position = position{called: make([]int32, len(f.kinds)), states: []state{{value: initial}}, complete: true}
 	return f
 }

@@ -320,7 +320,7 @@ func TestGolden(t *testing.T) {
 				1.002 c2 ok
 				1.003 c1 ok`,
 			want: "non-linearizable: Not linearizable: client 1's cas of x from nil to 1 and client 2's cas of x from nil " +
-				"to 2 both took effect, although x was nil only once.",
+				"to 2 both took effect, although x had been nil only once by then.",
 			ops: "[0 1]",
 		},
 		{

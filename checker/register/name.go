@@ -10,6 +10,19 @@ func (j *judgement) toFinding(c *conflict) *finding {
 	return &finding{name: checker.NonLinearizable, key: j.key, ops: c.ops, focus: c.focus, with: c.with, kind: c.kind}
 }
 
+// cameBack names a conflict that tooFewWrites found. If one acknowledged write is enough to prove
+// it, the value is stale. If a cas replaced this value, the write is lost.
+func (k *key) cameBack(c *conflict) *finding {
+	f := &finding{name: checker.NonLinearizable, key: k, focus: c.focus, with: c.with, kind: c.kind, times: len(c.ops) / 2}
+	f.ops, f.short = k.withWritesOf(c.focus, c.ops...)
+	if f.times == 1 && k.ops[c.with].writes() {
+		if f.name = checker.StaleRead; k.ops[c.focus].kind == cas {
+			f.name, f.stale = checker.LostWrite, &stale{}
+		}
+	}
+	return f
+}
+
 // toFinding names a conflict that the zones found. It is only used if no single stale value
 // explains the anomaly better.
 func (s *valueChains) toFinding(c *conflict) *finding {

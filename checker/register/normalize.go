@@ -52,6 +52,14 @@ func (o *op) shows() (value int32, ok bool) {
 // writes reports whether the operation changes the value.
 func (o *op) writes() bool { return o.kind == write || o.kind == cas }
 
+// leaves returns the value that the register holds after the operation.
+func (o *op) leaves() int32 {
+	if o.writes() {
+		return o.to
+	}
+	return o.from
+}
+
 // key is everything that a history records about one key.
 type key struct {
 	name   string
@@ -66,6 +74,7 @@ type key struct {
 	exact          bool   // no result only excludes a value
 	unsupported    string // why the key cannot be judged at all, or empty
 	decidableUntil int64  // the event before which the key is unique, exact and supported
+	cut            bool   // ops are only the beginning of the key
 }
 
 // split groups the operations of a history by key, in the form that the model of a register needs.
@@ -231,7 +240,7 @@ func (k *key) knownBy(n int, now int64) []int32 {
 func (k *key) decidablePart() *key {
 	n := sort.Search(len(k.ops), func(i int) bool { return k.ops[i].call >= k.decidableUntil })
 	sub := k.restrict(k.knownBy(n, k.decidableUntil), k.decidableUntil)
-	sub.unique, sub.exact, sub.decidableUntil = true, true, never
+	sub.unique, sub.exact, sub.decidableUntil, sub.cut = true, true, never, true
 	sub.failed, sub.ids, sub.total = k.failed, k.ids, k.total
 	return sub
 }

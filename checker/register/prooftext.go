@@ -20,15 +20,16 @@ func (f *finding) proof() string {
 		subject = f.list()
 	}
 	if f.short {
-		return subject + " cannot be put in any order that a single register allows. Other writes of the same values had " +
-			"ended before these began."
+		return subject + " cannot be put in any order that a single register allows, whichever other writes took " +
+			"effect between their call and their answer."
 	}
 	return subject + " cannot be put in any order that a single register allows, whatever the other operations did."
 }
 
 func (f *finding) one() string {
 	if f.kind == neverWritten {
-		return "no order of the operations can explain this one: no operation that may have taken effect wrote what it saw."
+		return "no order of the operations can explain this one: no operation that may have taken effect by then wrote " +
+			"what it saw."
 	}
 	return "no order of the operations can explain this one, which contradicts itself."
 }

@@ -3,8 +3,8 @@ package register
 import "schism/checker"
 
 // refute searches a key that zones cannot decide for an answer that is wrong in every order: a
-// value that no client had asked to write by then, or a cas that failed although it found the value
-// that it expected.
+// value that no client had asked to write by then, a cas that failed although it found the value
+// that it expected, or what tooFewWrites finds.
 //
 // Theorem: if an operation sees a value other than the initial one, another operation has written
 // this value first. That one was called before the answer arrived, and it did not fail. It is not a
@@ -28,7 +28,7 @@ func (k *key) refute() *conflict {
 				ops: sorted(append(k.withSameValueCAS(at), first[v]))}
 		}
 	}
-	return nil
+	return k.tooFewWrites()
 }
 
 // firstWriters returns, by value, the first operation that may have created it, or none.

@@ -22,7 +22,7 @@ import (
 // If the written values of a key are unique and its results are exact, zones decide it in nearly
 // linear time, and Porcupine gives a second opinion where that is cheap. A frontier of states, or
 // Porcupine, decides the other keys, within the limits, unless an answer is wrong in every order.
-// For every anomaly, a search has found its few operations illegal on their own.
+// Every anomaly names a few operations that are illegal on their own.
 type Checker struct {
 	Limits checker.Limits
 }
@@ -77,8 +77,8 @@ func (j *judgement) Decide(context.Context) {
 	switch {
 	case j.key.decidableUntil == never:
 		j.decideByZones()
-	case j.invalidBeginning():
 	case j.key.unsupported == "" && j.refuted():
+	case j.invalidBeginning():
 	case j.key.unsupported != "":
 		j.Why = j.key.unsupported
 	default:
@@ -97,12 +97,12 @@ func (j *judgement) decideByZones() {
 
 // invalidBeginning reports whether zones find an anomaly in the part of a key that they can decide.
 // Then only this part is explained. So an anomaly that was certain while the history grew stays
-// certain, even if the whole key is too hard to decide.
+// certain, even if the whole key is too hard to decide. The final states say nothing about this
+// part.
 func (j *judgement) invalidBeginning() bool {
 	beginning := newJudgement(j.key.decidablePart())
 	beginning.decideByZones()
 	if beginning.Verdict == checker.Invalid {
-		beginning.finals = j.finals
 		*j = *beginning
 	}
 	return j.Verdict == checker.Invalid

@@ -242,13 +242,7 @@ func (s *valueChains) addProof(v, at int32) {
 
 // valueOf returns the value that fixes the place of an operation in its chain: the value that it
 // wrote, or else the value that it saw.
-func (s *valueChains) valueOf(at int32) int32 {
-	o := &s.key.ops[at]
-	if o.writes() {
-		return o.to
-	}
-	return o.from
-}
+func (s *valueChains) valueOf(at int32) int32 { return s.key.ops[at].leaves() }
 
 // withEvidence adds the operations that some operations need to prove a conflict alone: the writers
 // of the values that they saw, the cas between them in a chain, and for an unknown operation one

@@ -93,12 +93,15 @@ func (f *finding) loss() string {
 func (f *finding) whyDirty(out *engine.Finding) string {
 	v, _ := f.key.ops[f.focus].shows()
 	at, failed := f.key.failed[v]
-	if !failed {
+	switch {
+	case !failed && f.key.cut:
+		return "although " + f.key.writersBut(f.focus) + " had asked to write that value by then"
+	case !failed:
 		return "although " + f.key.writersBut(f.focus) + " ever asked to write that value"
 	}
 	w := &f.key.h.Operations[at]
 	if w == out.Focus {
-		return "although only this operation asked to write that value, and it failed"
+		return "although this operation itself asked to write that value, and failed"
 	}
 	out.Ops = append(out.Ops, w)
 	return "although " + checker.ShowRefused(w, f.key.source(f.focus)) + ": a refused operation must have no effect"
@@ -127,11 +130,13 @@ func (f *finding) otherMessage() string {
 		return fmt.Sprintf("client %v's cas of %s failed because it was not %s, and found %s", focus.Process, k.name, v, v)
 	case f.kind == replacedTwice:
 		from, _ := k.shownValue(f.focus)
-		return fmt.Sprintf("%s and %s both took effect, although %s was %s only once",
+		return fmt.Sprintf("%s and %s both took effect, although %s had been %s only once by then",
 			checker.ShowWrite(k.source(f.with)), checker.ShowWrite(focus), k.name, from)
 	case f.kind == casCycle:
 		return fmt.Sprintf("each of %d cas of %s needed the value that another of them wrote, and none could be the first",
 			len(f.ops), k.name)
+	case f.kind == cameBack:
+		return k.showAnswer(f.focus) + f.whyNotBack()
 	case f.kind == neverWritten:
 		return k.showOperation(f.focus) + f.whyUnwritten()
 	case f.kind == endedTooEarly && k.ops[f.with].writes():
@@ -149,8 +154,19 @@ func (f *finding) otherMessage() string {
 	return k.showOperation(f.focus) + ", which fits no order"
 }
 
+// whyNotBack says why the value that the focus saw cannot have come back.
+func (f *finding) whyNotBack() string {
+	k := f.key
+	v, _ := k.shownValue(f.focus)
+	if f.times == 1 {
+		return fmt.Sprintf(", although %s, and no write of %s can have taken effect since then", k.showAnswer(f.with), v)
+	}
+	return fmt.Sprintf(", so %s had changed to %s at least %d times while no acknowledged write of it was open, although "+
+		"only %s of it without an answer had been called", k.name, v, f.times, checker.ShowCount(f.times-1, "write"))
+}
+
 // whyUnwritten returns ", which only client 2's cas of x from 1 to 2 can have led to, although no
-// client ever wrote 1".
+// client had written 1 by then".
 func (f *finding) whyUnwritten() string {
 	k := f.key
 	for _, at := range f.ops {
@@ -160,9 +176,9 @@ func (f *finding) whyUnwritten() string {
 		}
 		v, _ := k.shownValue(at)
 		if at == f.focus {
-			return ", although no client ever wrote " + v
+			return ", although no client had written " + v + " by then"
 		}
-		return fmt.Sprintf(", which only %s can have led to, although no client ever wrote %s",
+		return fmt.Sprintf(", which only %s can have led to, although no client had written %s by then",
 			checker.ShowWrite(k.source(at)), v)
 	}
 	return ", which fits no order"

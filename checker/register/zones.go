@@ -22,6 +22,7 @@ const (
 	casCycle                                     // several cas form a ring: each needs another one before it
 	endedTooEarly                                // focus ended before an operation that must precede it began
 	zonesOverlap                                 // each of two values was there before and after the other
+	cameBack                                     // focus saw a value that came back more often than it was written
 )
 
 // zones decides a key whose written values are unique and whose results are exact, in O(n log n).

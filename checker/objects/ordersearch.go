@@ -1,0 +1,284 @@
+package objects
+
+import (
+	"cmp"
+	"container/heap"
+	"fmt"
+	"math/bits"
+	"slices"
+	"sort"
+	"time"
+
+	"schism/checker"
+	"schism/checker/search"
+)
+
+// orderSearch looks for an order of the operations on any object, and is made for many time-outs.
+// Porcupine tries each unanswered operation first and alone, so n of them cost it 2ⁿ steps. This
+// search differs in three ways:
+//
+//   - An operation takes effect as late as possible: when it returns, or before one that returns
+//     (Lowe, Testing for linearizability, 2017). Reads take effect as soon as they fit.
+//   - Equal changes without an answer are interchangeable once they were called, so it counts them.
+//   - It uses them last. The next attempt is the one that came furthest, minus a price for each.
+//
+// Attempts that differ only in the unanswered changes that they used meet at one place, and only a
+// few of them go on. If it dropped one, the lack of an order proves nothing, and it begins again
+// with more.
+type orderSearch struct {
+	key     *key
+	ops     []op
+	returns []answer
+	kinds   [][]*op // equal changes without an answer, in the order of their calls
+	memory  int     // bytes that one pass may use
+	width   int     // attempts that go on from one place; 0: the search has given up
+}
+
+// answer is the return of an operation.
+type answer struct {
+	at   int64
+	open []openOp // in the order of their returns, so the first one is this operation
+}
+
+type openOp struct {
+	*op
+	bit  uint64 // its bit in place.done
+	kind int    // the same for equal changes
+}
+
+// place is a moment just before a return, and the state of the object then.
+type place struct {
+	next  int    // index in returns
+	done  uint64 // open operations that took effect
+	state any
+}
+
+// attempt is one way to a place.
+type attempt struct {
+	place
+	used   []int32 // by kind: unanswered changes that took effect
+	cost   int     // their price
+	spends bool    // its next step is an unanswered change
+	serial int
+}
+
+const (
+	// price is the number of returns that the search goes back before it uses an unanswered change.
+	price = 24
+	// widest limits the attempts that go on from one place.
+	widest = 4096
+	// attemptSize is the memory of an attempt in bytes, without its state and its counts.
+	attemptSize = 250
+)
+
+// newOrderSearch returns a search that gives up at once if more than 64 operations are open.
+func newOrderSearch(k *key, ops []op, memory int) *orderSearch {
+	s := &orderSearch{key: k, ops: ops, memory: memory, width: 1}
+	var open []openOp
+	var taken uint64
+	returnBy := func(event int64) {
+		for len(open) > 0 && open[0].ret < event {
+			s.returns = append(s.returns, answer{open[0].ret, open})
+			open, taken = open[1:], taken&^open[0].bit
+		}
+	}
+	answered, unanswered := make(map[string]int), make(map[string]int)
+	for i := range ops {
+		o := &ops[i]
+		returnBy(o.call)
+		switch {
+		case o.unknown():
+			kind := o.kindIn(unanswered)
+			if kind == len(s.kinds) {
+				s.kinds = append(s.kinds, nil)
+			}
+			s.kinds[kind] = append(s.kinds[kind], o)
+		case ^taken == 0:
+			s.width = 0
+			return s
+		default:
+			one := openOp{o, 1 << bits.TrailingZeros64(^taken), o.kindIn(answered)}
+			at, _ := slices.BinarySearchFunc(open, o.ret, func(o openOp, ret int64) int { return cmp.Compare(o.ret, ret) })
+			open, taken = slices.Concat(open[:at], []openOp{one}, open[at:]), taken|one.bit
+		}
+	}
+	returnBy(never)
+	return s
+}
+
+// kindIn returns a number that equal operations share.
+func (o *op) kindIn(kinds map[string]int) int {
+	text := fmt.Sprint(o.kind, o.value, o.n, o.list, o.txn)
+	if _, known := kinds[text]; !known {
+		kinds[text] = len(kinds)
+	}
+	return kinds[text]
+}
+
+// Continue implements search.Search. Each call begins again, so a key that waits needs no memory.
+func (s *orderSearch) Continue(one *search.Problem, until time.Time) (hopeful bool) {
+	for ; s.width > 0 && s.width <= widest; s.width *= 4 {
+		p := &pass{orderSearch: s, seen: make(map[place][][]int32), complete: true}
+		ended := p.run(until)
+		if p.farthest == len(s.returns) {
+			one.Verdict, one.Good = checker.Valid, one.Size
+			return true
+		}
+		stuck := s.returns[p.farthest].at
+		one.Good = max(one.Good, s.calledBy(stuck)-1)
+		switch {
+		case p.size > s.memory:
+			s.width = 0
+		case !ended:
+			return true
+		case p.complete:
+			one.Verdict, one.Bad = checker.Invalid, s.calledBy(max(stuck, p.deadEnd))
+			return true
+		}
+	}
+	return false
+}
+
+// calledBy returns how many operations were called before an event.
+func (s *orderSearch) calledBy(event int64) int {
+	return sort.Search(len(s.ops), func(i int) bool { return s.ops[i].call > event })
+}
+
+// Longest implements search.Search. It is only offered for registers and texts.
+func (*orderSearch) Longest(time.Time) *checker.Beginning { return nil }
+
+// pass is one search with one width.
+type pass struct {
+	*orderSearch
+	waiting  attempts
+	seen     map[place][][]int32 // what the attempts at a place have used
+	complete bool                // no attempt was dropped
+	farthest int                 // number of returns that an attempt has passed
+	deadEnd  int64               // the last return of a read that ended an attempt early
+	size     int                 // bytes
+}
+
+// run reports whether it came to an end within its time and its memory.
+func (p *pass) run(until time.Time) (ended bool) {
+	p.reach(attempt{place: place{state: p.key.object.start(p.key)}, used: make([]int32, len(p.kinds))})
+	for n := 0; len(p.waiting) > 0 && p.farthest < len(p.returns); n++ {
+		if p.size > p.memory || n%64 == 0 && time.Now().After(until) {
+			return false
+		}
+		if a := heap.Pop(&p.waiting).(attempt); a.spends {
+			p.spend(a)
+		} else {
+			p.follow(a)
+		}
+	}
+	return true
+}
+
+// reach lets the reads take effect that fit, passes the returns of operations that are done, and
+// keeps the attempt unless another one at its place is as good.
+func (p *pass) reach(a attempt) {
+	object := p.key.object
+	for ; a.next < len(p.returns); a.next++ {
+		open := p.returns[a.next].open
+		for _, o := range open {
+			if o.changes || a.done&o.bit != 0 {
+				continue
+			}
+			if next, ok := object.step(p.key, a.state, o.op); ok && next == a.state {
+				a.done |= o.bit
+			} else if object.passed != nil && object.passed(p.key, a.state, o.op) {
+				p.deadEnd = max(p.deadEnd, o.ret)
+				return
+			}
+		}
+		if a.done&open[0].bit == 0 {
+			break
+		}
+		a.done &^= open[0].bit
+	}
+	p.farthest = max(p.farthest, a.next)
+	others := p.seen[a.place]
+	if slices.ContainsFunc(others, func(used []int32) bool { return atMost(used, a.used) }) {
+		return
+	}
+	if len(others) == p.width {
+		p.complete = false
+		return
+	}
+	p.seen[a.place] = append(others, a.used)
+	p.wait(a)
+}
+
+func (p *pass) wait(a attempt) {
+	text, _ := a.state.(string)
+	p.size += attemptSize + len(text)
+	a.serial = p.size
+	heap.Push(&p.waiting, a)
+}
+
+func atMost(a, b []int32) bool {
+	for i := range a {
+		if a[i] > b[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// follow lets one open operation take effect. Of equal ones it takes the one that returns first,
+// because the others stay possible for longer.
+func (p *pass) follow(a attempt) {
+	var moves []openOp
+	reading := false
+	for _, o := range p.returns[a.next].open {
+		if a.done&o.bit == 0 && !slices.ContainsFunc(moves, func(m openOp) bool { return m.kind == o.kind }) {
+			moves, reading = append(moves, o), reading || !o.changes
+		}
+	}
+	if p.key.object.commutes && !reading {
+		moves = moves[:1] // the other changes can just as well come after this one
+	} else if len(p.kinds) > 0 {
+		p.wait(attempt{place: a.place, used: a.used, cost: a.cost + price, spends: true})
+	}
+	for _, o := range slices.Backward(moves) { // the last attempt is the next one
+		if next, ok := p.key.object.step(p.key, a.state, o.op); ok {
+			p.reach(attempt{place: place{a.next, a.done | o.bit, next}, used: a.used, cost: a.cost})
+		}
+	}
+}
+
+// spend lets one unanswered change take effect.
+func (p *pass) spend(a attempt) {
+	for kind, all := range p.kinds {
+		n := int(a.used[kind])
+		if n == len(all) || all[n].call > p.returns[a.next].at {
+			continue
+		}
+		if next, ok := p.key.object.step(p.key, a.state, all[n]); ok && next != a.state {
+			used := slices.Clone(a.used)
+			used[kind]++
+			before := p.size
+			if p.reach(attempt{place: place{a.next, a.done, next}, used: used, cost: a.cost}); p.size > before {
+				p.size += 4 * len(used)
+			}
+		}
+	}
+}
+
+// attempts is a heap. The most promising attempt comes first, and of equal ones the newest.
+type attempts []attempt
+
+func (h attempts) Len() int      { return len(h) }
+func (h attempts) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (h *attempts) Push(a any)   { *h = append(*h, a.(attempt)) }
+
+func (h attempts) Less(i, j int) bool {
+	a, b := &h[i], &h[j]
+	return cmp.Or(cmp.Compare(a.next-a.cost, b.next-b.cost), cmp.Compare(a.serial, b.serial)) > 0
+}
+
+func (h *attempts) Pop() any {
+	last := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return last
+}
