@@ -3,7 +3,7 @@
 // It creates small random histories of an object that sometimes lies, and judges each history in
 // every available way. Two of these ways know only the definition. All must agree. It also tests
 // the proof of each finding: its operations must be illegal on their own, whatever the other
-// operations may have done.
+// operations may have done, and each claim of its sentences must be true for the whole history.
 package checkertest
 
 import (
@@ -59,7 +59,12 @@ type Kind struct {
 	// Anytime: a proof must hold even if all other operations had been called at the beginning. Its
 	// operations show the effects of the others, so without them the test would prove nothing.
 	Anytime bool
-	Initial history.Initial // initial values of the keys, the same as Definition.Start
+	// Finals: some histories are also judged with final states of the nodes.
+	Finals bool
+	// Borrowed reports whether the sentences of a finding come from another check, which tests them
+	// itself. It may be nil.
+	Borrowed func(checker.Anomaly) bool
+	Initial  history.Initial // initial values of the keys, the same as Definition.Start
 }
 
 // Judgement is the result of all checks for one history.
@@ -142,6 +147,7 @@ func (k *Kind) random(r *rand.Rand) []history.Operation {
 			}
 		}
 		if unknown <= cmp.Or(k.Unknown, mostUnknown) {
+			Stamp(ops)
 			return ops
 		}
 	}
@@ -173,7 +179,43 @@ func (k *Kind) compare(ops []history.Operation, count *tally) error {
 	for _, a := range found {
 		count.names[a.Name]++
 		count.longest = max(count.longest, len(a.Ops))
-		if err := k.checkProof(ops, a); err != nil {
+	}
+	if err := k.checkFindings(h, found); err != nil || !k.Finals || count.all%(4**explain) != 0 {
+		return err
+	}
+	h = withFinals(rand.New(rand.NewPCG(*seed, uint64(count.all))), h)
+	if j, err = k.Judge(h); err == nil {
+		found, err = j.Explain(want)
+	}
+	if err = cmp.Or(err, k.checkFindings(h, found)); err != nil {
+		return fmt.Errorf("with the final states\n%s%w", Dump(h.FinalReads), err)
+	}
+	return nil
+}
+
+// withFinals returns the history with final states of three nodes. Each is a value that was read,
+// or none.
+func withFinals(r *rand.Rand, h *history.History) *history.History {
+	values := []string{"null"}
+	for _, o := range h.Operations {
+		if o.F == history.Read && o.Outcome == history.OK {
+			values = append(values, string(o.Output))
+		}
+	}
+	most, one := values[r.IntN(len(values))], values[r.IntN(len(values))]
+	end := Finals(nil, Holds("n1", 1, most), Holds("n2", 1, most), Holds("n3", 1, one))
+	end.Header.Initial, end.Operations = h.Header.Initial, h.Operations
+	return end
+}
+
+// checkFindings tests the proof and the sentences of each finding.
+func (k *Kind) checkFindings(h *history.History, found []checker.Anomaly) error {
+	for _, a := range found {
+		err := k.checkProof(h, a)
+		if err == nil && (k.Borrowed == nil || !k.Borrowed(a)) {
+			err = Truthful(h, a)
+		}
+		if err != nil {
 			return fmt.Errorf("%s, proved by %v: %w: %s", a.Name, a.Ops, err, a.Message)
 		}
 	}
@@ -181,7 +223,14 @@ func (k *Kind) compare(ops []history.Operation, count *tally) error {
 }
 
 // checkProof tests the proof of one finding.
-func (k *Kind) checkProof(ops []history.Operation, a checker.Anomaly) error {
+func (k *Kind) checkProof(h *history.History, a checker.Anomaly) error {
+	ops := slices.Clone(h.Operations)
+	for _, o := range h.FinalReads {
+		o = finalValue(o, a.Key)
+		if o.F = history.Read; o.Call == a.Focus {
+			ops = append(ops, o)
+		}
+	}
 	var alone []history.Operation
 	for _, o := range ops {
 		if slices.Contains(a.Ops, o.Call) {
@@ -191,49 +240,26 @@ func (k *Kind) checkProof(ops []history.Operation, a checker.Anomaly) error {
 	if len(alone) != len(a.Ops) || !slices.Contains(a.Ops, a.Focus) {
 		return fmt.Errorf("it names a missing operation, or its focus %d is not part of it", a.Focus)
 	}
-	if err := inOrder(alone, a); err != nil {
-		return err
-	}
 	if k.BruteForce(alone) {
 		return fmt.Errorf("it is linearizable on its own")
 	}
 	if k.Porcupine(alone) {
 		return fmt.Errorf("Porcupine finds it linearizable on its own")
 	}
-	if len(ops) > 10 {
-		return nil // with more free operations, brute force takes too long
-	}
-	if k.BruteForce(k.withOthers(ops, a)) {
+	// With more than ten free operations, brute force takes too long.
+	if k.BruteForce(k.withOthers(ops, a, len(h.Operations) > 10 || inTime.MatchString(a.Proof))) {
 		return fmt.Errorf("it is linearizable together with changes of other operations")
 	}
 	return nil
 }
 
-// gaps matches every place where a message states the time between two moments. If they are in the
-// wrong order, only the word remains, without a time.
-var (
-	gaps       = regexp.MustCompile(`[0-9] (s|ms|µs) (earlier|later|before)|no later read`)
-	wrongOrder = regexp.MustCompile(`earlier|later|(ended|done) before`)
-)
-
-// inOrder checks that a message states events in the order in which they happened. The clocks of
-// these histories never contradict the order of the events.
-func inOrder(proof []history.Operation, a checker.Anomaly) error {
-	if wrongOrder.MatchString(gaps.ReplaceAllString(a.Message, "")) {
-		return fmt.Errorf("it states two things in the wrong order")
-	}
-	focus := proof[slices.IndexFunc(proof, func(o history.Operation) bool { return o.Call == a.Focus })]
-	refused := slices.ContainsFunc(proof,
-		func(o history.Operation) bool { return o.Outcome == history.Fail && o.Return < focus.Return })
-	if strings.Contains(a.Message, "had been refused") && !refused {
-		return fmt.Errorf("nothing had been refused by then")
-	}
-	return nil
-}
+// inTime matches the proofs that rely on the other operations having ended when they did.
+var inTime = regexp.MustCompile(`call and (its|their) answer|^no put that|^register .* alone`)
 
 // withOthers returns the operations of a finding, together with all others that change something.
-// The others may take effect at any time, or never.
-func (k *Kind) withOthers(ops []history.Operation, a checker.Anomaly) []history.Operation {
+// The others may take effect or not. If inTime is set they do so before their answer, and otherwise
+// at any time.
+func (k *Kind) withOthers(ops []history.Operation, a checker.Anomaly, inTime bool) []history.Operation {
 	var all []history.Operation
 	for _, o := range ops {
 		if !slices.Contains(a.Ops, o.Call) {
@@ -241,10 +267,13 @@ func (k *Kind) withOthers(ops []history.Operation, a checker.Anomaly) []history.
 			if o.Outcome == history.Fail || reads {
 				continue
 			}
+			if inTime && o.Outcome == history.OK {
+				o.Error = optional
+			}
 			if o.Outcome = history.Info; o.F != history.Dequeue {
 				o.Output = nil
 			}
-			if k.Anytime {
+			if k.Anytime && !inTime {
 				o.Call = -1
 			}
 		}

@@ -26,6 +26,9 @@ func counts(o *history.Operation) bool {
 	return o.Outcome != history.Fail || o.Error == history.Mismatch
 }
 
+// optional is the error of an unknown operation that took effect before its return, or never.
+const optional = "optional"
+
 // BruteForce says whether the operations, at most 32, are linearizable. It tries every order.
 func (d Definition) BruteForce(ops []history.Operation) bool {
 	b := brute{Definition: d, dead: make(map[uint64]bool), ids: make(map[string]uint32)}
@@ -37,13 +40,16 @@ func (d Definition) BruteForce(ops []history.Operation) bool {
 	b.steps = make([]map[uint32]uint32, len(b.ops))
 	for i, o := range b.ops {
 		b.steps[i] = make(map[uint32]uint32)
-		var before uint32
+		var before, after uint32
 		for j, p := range b.ops {
 			if p.Outcome != history.Info && p.Return < o.Call {
 				before |= 1 << j
 			}
+			if o.Error == optional && o.Return < p.Call {
+				after |= 1 << j
+			}
 		}
-		b.before = append(b.before, before)
+		b.before, b.after = append(b.before, before), append(b.after, after)
 		if o.Outcome != history.Info {
 			b.must |= 1 << i
 		}
@@ -55,6 +61,7 @@ type brute struct {
 	Definition
 	ops    []*history.Operation
 	before []uint32 // by operation: operations that returned before its call
+	after  []uint32 // by optional operation: operations that were called after its return
 	must   uint32   // operations that certainly happened
 	ids    map[string]uint32
 	states []string
@@ -96,7 +103,7 @@ func (b *brute) fits(done, state uint32) bool {
 		return false
 	}
 	for i := range b.ops {
-		if done&(1<<i) != 0 || b.before[i]&^done != 0 {
+		if done&(1<<i) != 0 || b.before[i]&^done != 0 || b.after[i]&done != 0 {
 			continue
 		}
 		if next := b.step(i, state); next != stuck && b.fits(done|1<<i, next) {

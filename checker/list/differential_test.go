@@ -103,7 +103,7 @@ func encode(list []string) history.Value {
 func kinds() []checkertest.Kind {
 	return []checkertest.Kind{{
 		Name: "append", Definition: definition, Object: newLiar, Judge: judge, Histories: 2_500, Quick: 100, Anytime: true,
-		Unknown: 5,
+		Unknown: 5, Finals: true,
 		Anomalies: []string{checker.DirtyRead, checker.DuplicateApply, checker.LostWrite, checker.NonLinearizable,
 			checker.Reordered, checker.StaleRead},
 	}}

@@ -87,7 +87,8 @@ type totals struct {
 func newTotals(adds []*op, event func(*op) int64) totals {
 	t := totals{sums: make([]sums, 1, len(adds)+1)}
 	var s sums
-	for _, o := range slices.SortedFunc(slices.Values(adds), func(a, b *op) int { return cmp.Compare(event(a), event(b)) }) {
+	byEvent := func(a, b *op) int { return cmp.Compare(event(a), event(b)) }
+	for _, o := range slices.SortedFunc(slices.Values(adds), byEvent) {
 		s.add(o.n)
 		t.events, t.sums = append(t.events, event(o)), append(t.sums, s)
 	}
@@ -155,7 +156,8 @@ func (k *key) outOfReach(f *finding, r, base *op, least, most int64) {
 	f.Message = fmt.Sprintf("%s, although the adds up to then make it %s", k.describe(r), limit)
 	if base.ret != none {
 		f.Ops = append(f.Ops, k.source(base))
-		f.Message = fmt.Sprintf("%s, although %s, and the adds since then make it %s", k.describe(r), k.describe(base), limit)
+		f.Message = fmt.Sprintf("%s, although %s, and the adds since then make it %s", k.describe(r),
+			k.describe(base), limit)
 	}
 	f.Proof = "a counter changes only by its adds, and each takes effect between its call and its answer."
 }

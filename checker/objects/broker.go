@@ -38,9 +38,9 @@ func (c Broker) Check(ctx context.Context, h *history.History) checker.Check {
 		return keys
 	})
 	check.Name = c.Name()
-	acknowledged, again := 0, 0
+	acknowledged, again, unseen := 0, 0, 0
 	for _, b := range all {
-		acknowledged, again = acknowledged+b.acknowledged, again+b.again
+		acknowledged, again, unseen = acknowledged+b.acknowledged, again+b.again, unseen+b.unseen
 	}
 	check.Figures["messages"], check.Figures["delivered_again"] = float64(acknowledged), float64(again)
 	switch check.Verdict {
@@ -51,6 +51,10 @@ func (c Broker) Check(ctx context.Context, h *history.History) checker.Check {
 	case checker.Valid:
 		check.Message = fmt.Sprintf("All of %s came out, and %d came out again.",
 			checker.ShowCount(acknowledged, "acknowledged message"), again)
+		if unseen > 0 {
+			check.Message = fmt.Sprintf("%d of %s came out, and %d came out again. Dequeues without an answer may have "+
+				"taken the others.", acknowledged-unseen, checker.ShowCount(acknowledged, "acknowledged message"), again)
+		}
 		if acknowledged == 0 {
 			check.Verdict, check.Message = checker.Vacuous, "No message was acknowledged, so none had to come out."
 		}
@@ -62,6 +66,7 @@ func (c Broker) Check(ctx context.Context, h *history.History) checker.Check {
 type brokerKey struct {
 	*judgement
 	acknowledged int // messages
+	unseen       int // acknowledged messages that no answer shows
 	again        int // dequeues beyond the first of each acknowledged message
 }
 
@@ -83,7 +88,8 @@ func (b *brokerKey) Decide(ctx context.Context) {
 			found = append(found, lost)
 		}
 	}
-	open += len(b.undelivered(never))
+	b.unseen = len(b.undelivered(never))
+	open += b.unseen
 	if b.decided(checker.Valid, found); len(found) == 0 && open > 0 {
 		b.Verdict = checker.Unknown
 		b.Why = fmt.Sprintf("%s did not come out, and no dequeue found the queue empty after that, so they may still be "+

@@ -81,6 +81,7 @@ func TestBroker_Agrees(t *testing.T) {
 		s := checkertest.RandomShape(r)
 		s.Operations, s.Unknown = min(s.Operations, 9), s.Unknown/2
 		ops := s.Play(r, &generator{reference: queueReference(), Rand: r, Shape: s, holds: make(map[history.Process]string)})
+		checkertest.Stamp(ops)
 		h := &history.History{Operations: ops}
 		check := Broker{}.Check(t.Context(), h)
 		if want := brokerReference(ops); check.Verdict != want {
@@ -93,6 +94,9 @@ func TestBroker_Agrees(t *testing.T) {
 		verdicts[check.Verdict]++
 		for _, a := range check.Anomalies {
 			names[a.Name]++
+			if err := checkertest.Truthful(h, a); err != nil {
+				t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
+			}
 		}
 	}
 	t.Logf("%d histories: %v; findings: %v", rounds, verdicts, names)

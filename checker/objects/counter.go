@@ -35,7 +35,7 @@ func Counter(l checker.Limits) checker.Checker {
 		},
 		decide:     decideCounter,
 		refute:     refuteCounter,
-		commutes:   true,
+		helps:      func(_, other *op) bool { return other.kind == counterRead },
 		passed:     func(k *key, state any, read *op) bool { return k.sums.down == 0 && state.(int64) > read.n },
 		checkFinal: checkFinalCounter,
 		start:      func(*key) any { return int64(0) },
@@ -264,10 +264,9 @@ func (k *key) tooMuch(read int32) *finding {
 // refused returns the number of failed adds that were called before an event, and the sum of those
 // above zero.
 func (k *key) refused(event int64) (n int, sum int64) {
-	for _, at := range k.fails {
-		if o := &k.h.Operations[at]; o.Call < event {
-			amount, _ := wholeNumber(o.Input) // parseCounter has checked it
-			n, sum = n+1, saturated(sum, max(amount, 0))
+	for i := range k.fails {
+		if o := &k.fails[i]; o.call < event {
+			n, sum = n+1, saturated(sum, max(o.n, 0))
 		}
 	}
 	return n, sum

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,10 +23,15 @@ func TestEveryWayAgrees(t *testing.T) { checkertest.Agree(t, kinds()) }
 
 func FuzzEveryWayAgrees(f *testing.F) { checkertest.Fuzz(f, kinds()) }
 
+// ofTransactions matches the sentences of package txn, which number their transactions.
+var ofTransactions = regexp.MustCompile(`\bT\d`)
+
 func kinds() (all []checkertest.Kind) {
 	for _, w := range references() {
 		all = append(all, checkertest.Kind{
 			Name: w.name, Quick: w.quick, Histories: 500, Judge: w.judge, Unknown: w.unknown, Initial: w.initial,
+			Finals:     w.name == "set" || strings.HasPrefix(w.name, "counter"),
+			Borrowed:   func(a checker.Anomaly) bool { return ofTransactions.MatchString(a.Message + a.Proof) },
 			Definition: checkertest.Definition{Start: w.start, Step: w.step},
 			Object: func(r *rand.Rand, s checkertest.Shape) checkertest.Object {
 				return &generator{reference: w, Rand: r, Shape: s, state: w.start, holds: make(map[history.Process]string)}

@@ -114,5 +114,12 @@ func hadBeen(o, focus *history.Operation) string {
 		checker.ShowGap(focus.CallTime-o.ReturnTime, "earlier"))
 }
 
+// endedBefore returns "client 7 read x = 12 at 1.000 s and ended 2 s before client 3's write x = 12
+// began".
+func (k *key) endedBefore(o *op, later *history.Operation) string {
+	return fmt.Sprintf("%s and ended %s %s began", k.describe(o),
+		checker.ShowGap(later.CallTime-k.source(o).ReturnTime, "before"), checker.ShowWrite(later))
+}
+
 // show returns a value as it appears in messages.
 func (k *key) show(v int32) string { return checker.ShowValue(history.Value(k.texts[v])) }

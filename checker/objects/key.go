@@ -47,8 +47,7 @@ type key struct {
 	ids       map[string]int32 // canonical text of a value → its number
 	texts     []string         // number of a value → its text
 	registers map[string]int32 // for a group of registers: name → number
-	failed    map[int32]int32  // value → a failed operation with it, as index in the history
-	fails     []int32          // changing operations that failed, as indexes in the history
+	fails     []op             // changing operations that failed
 	sums      sums             // for a counter: of all adds that may have happened
 }
 
@@ -71,8 +70,7 @@ func byKey(h *history.History) []*key {
 // normalize leaves out failed operations, and reads without an answer. Changes with an unknown
 // outcome never return.
 func (k *key) normalize() {
-	k.ids, k.failed = make(map[string]int32), make(map[int32]int32)
-	k.registers = make(map[string]int32)
+	k.ids, k.registers = make(map[string]int32), make(map[string]int32)
 	k.ops = make([]op, 0, len(k.sources))
 	var o op // shared by all iterations, because its address escapes
 	for _, at := range k.sources {
@@ -88,22 +86,12 @@ func (k *key) normalize() {
 			return
 		case !keep || o.unknown() && !o.changes:
 		case from.Outcome == history.Fail:
-			k.fail(&o)
+			if o.changes {
+				k.fails = append(k.fails, o)
+			}
 		default:
 			k.ops = append(k.ops, o)
 		}
-	}
-}
-
-// fail records values that must never be seen.
-func (k *key) fail(o *op) {
-	if !o.changes {
-		return
-	}
-	k.fails = append(k.fails, o.at)
-	k.failed[o.value] = o.at
-	for _, a := range o.txn {
-		k.failed[a.value] = o.at
 	}
 }
 

@@ -108,7 +108,11 @@ func decideMax(k *key) (reasons []*finding, whole bool) {
 			w, written := first[read.n]
 			if !written || k.ops[w].call > read.ret {
 				f := &finding{Focus: k.source(read)}
-				k.neverWritten(f, read, access{value: read.value})
+				var later *op
+				if written {
+					later = &k.ops[w]
+				}
+				k.unwritten(f, read, access{value: read.value}, later)
 				return []*finding{f}, true
 			}
 			if k.ops[w].call > moment {

@@ -125,9 +125,6 @@ func parseTxn(k *key, from *history.Operation, o *op) (bool, error) {
 		o.changes = o.changes || a.writes
 		o.txn = append(o.txn, a)
 	}
-	if len(o.txn) > 0 {
-		o.value = o.txn[0].value
-	}
 	return len(o.txn) > 0, nil
 }
 

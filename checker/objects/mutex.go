@@ -204,7 +204,11 @@ func (k *key) describeRelease(h *hold) string {
 	if h.release == none {
 		return " and never released it"
 	}
-	return fmt.Sprintf(" and asked to release it only at %s", checker.ShowTime(k.source(&k.ops[h.release]).CallTime))
+	at := checker.ShowTime(k.source(&k.ops[h.release]).CallTime)
+	if slices.ContainsFunc(k.ops[:h.release], func(o op) bool { return o.kind == lockRelease && o.value == h.owner }) {
+		return " and released it only at " + at // so an earlier release without an answer had no effect
+	}
+	return " and asked to release it only at " + at
 }
 
 func (k *key) releasedTwice(first, again int32) *finding {
@@ -216,17 +220,20 @@ func (k *key) releasedTwice(first, again int32) *finding {
 			f.Ops = append(f.Ops, k.source(o))
 		}
 	}
+	if len(f.Ops) == 2 {
+		return k.notHeldBy(first) // it was not acquired at all
+	}
 	f.Proof = "a lock that was acquired once is released at most once."
 	return f
 }
 
 func (k *key) notHeldBy(release int32) *finding {
+	owner := k.ops[release].value
 	f := &finding{Name: checker.DirtyRead, Focus: k.source(&k.ops[release])}
 	f.Ops = []*history.Operation{f.Focus}
-	f.Message = fmt.Sprintf("%s, although no client ever acquired it%s", k.describe(&k.ops[release]),
-		k.asOwner(k.ops[release].value))
-	if at, failed := k.failed[k.ops[release].value]; failed && k.h.Operations[at].F == history.Acquire {
-		acquire := &k.h.Operations[at]
+	f.Message = fmt.Sprintf("%s, although no client ever acquired it%s", k.describe(&k.ops[release]), k.asOwner(owner))
+	if at := slices.IndexFunc(k.fails, func(o op) bool { return o.kind == lockAcquire && o.value == owner }); at >= 0 {
+		acquire := k.source(&k.fails[at])
 		f.Ops = append(f.Ops, acquire)
 		f.Message = fmt.Sprintf("%s, although %s", k.describe(&k.ops[release]), checker.ShowRefused(acquire, f.Focus))
 	}
@@ -236,8 +243,7 @@ func (k *key) notHeldBy(release int32) *finding {
 
 func (k *key) notYetHeld(release, acquire int32) *finding {
 	f := k.pair(checker.NonLinearizable, [2]int32{release, acquire})
-	f.Message = fmt.Sprintf("%s and ended %s %s began", k.describe(&k.ops[release]),
-		checker.ShowGap(f.Ops[1].CallTime-f.Focus.ReturnTime, "before"), checker.ShowWrite(f.Ops[1]))
+	f.Message = k.endedBefore(&k.ops[release], f.Ops[1])
 	f.Proof = "only its holder can release a lock."
 	return f
 }

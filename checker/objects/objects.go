@@ -40,10 +40,11 @@ type object struct {
 	chooseUnknown func(*key) *key
 	// search returns a search that is made for this object, or nil. nil: orderSearch is used.
 	search func([]op) search.Search
-	// commutes says that the order of two changes makes no difference. passed reports whether no
-	// changes can lead from a state to a read, and may be nil. Both only shorten orderSearch.
-	commutes bool
-	passed   func(k *key, state any, read *op) bool
+	// helps reports whether a change can make another operation fit. It is for objects in which other
+	// changes can just as well come later. passed reports whether no changes can lead from a state to
+	// a read. Both only shorten orderSearch, and may be nil.
+	helps  func(change, other *op) bool
+	passed func(k *key, state any, read *op) bool
 	// explain gives the proof that a search found a name and a message. nil: it gets the default
 	// ones.
 	explain func(k *key, f *finding, focus *op, ats []int32) bool

@@ -28,18 +28,13 @@ import (
 type orderSearch struct {
 	key     *key
 	ops     []op
-	returns []answer
-	kinds   [][]*op // equal changes without an answer, in the order of their calls
-	memory  int     // bytes that one pass may use
-	width   int     // attempts that go on from one place; 0: the search has given up
+	returns [][]openOp // for each return the open operations, in the order of their returns
+	kinds   [][]*op    // equal changes without an answer, in the order of their calls
+	memory  int        // bytes that one pass may use
+	width   int        // attempts that go on from one place; 0: the search has given up
 }
 
-// answer is the return of an operation.
-type answer struct {
-	at   int64
-	open []openOp // in the order of their returns, so the first one is this operation
-}
-
+// openOp is an operation with an answer, between its call and its return.
 type openOp struct {
 	*op
 	bit  uint64 // its bit in place.done
@@ -64,7 +59,7 @@ type attempt struct {
 
 const (
 	// price is the number of returns that the search goes back before it uses an unanswered change.
-	price = 24
+	price = 4
 	// widest limits the attempts that go on from one place.
 	widest = 4096
 	// attemptSize is the memory of an attempt in bytes, without its state and its counts.
@@ -78,7 +73,7 @@ func newOrderSearch(k *key, ops []op, memory int) *orderSearch {
 	var taken uint64
 	returnBy := func(event int64) {
 		for len(open) > 0 && open[0].ret < event {
-			s.returns = append(s.returns, answer{open[0].ret, open})
+			s.returns = append(s.returns, open)
 			open, taken = open[1:], taken&^open[0].bit
 		}
 	}
@@ -124,15 +119,15 @@ func (s *orderSearch) Continue(one *search.Problem, until time.Time) (hopeful bo
 			one.Verdict, one.Good = checker.Valid, one.Size
 			return true
 		}
-		stuck := s.returns[p.farthest].at
-		one.Good = max(one.Good, s.calledBy(stuck)-1)
+		open := s.returns[p.farthest]
+		one.Good = max(one.Good, s.calledBy(open[0].ret)-1)
 		switch {
 		case p.size > s.memory:
 			s.width = 0
 		case !ended:
 			return true
-		case p.complete:
-			one.Verdict, one.Bad = checker.Invalid, s.calledBy(max(stuck, p.deadEnd))
+		case p.complete: // the answers of the other open operations were used too
+			one.Verdict, one.Bad = checker.Invalid, s.calledBy(open[len(open)-1].ret)
 			return true
 		}
 	}
@@ -154,7 +149,6 @@ type pass struct {
 	seen     map[place][][]int32 // what the attempts at a place have used
 	complete bool                // no attempt was dropped
 	farthest int                 // number of returns that an attempt has passed
-	deadEnd  int64               // the last return of a read that ended an attempt early
 	size     int                 // bytes
 }
 
@@ -179,7 +173,8 @@ func (p *pass) run(until time.Time) (ended bool) {
 func (p *pass) reach(a attempt) {
 	object := p.key.object
 	for ; a.next < len(p.returns); a.next++ {
-		open := p.returns[a.next].open
+		p.farthest = max(p.farthest, a.next)
+		open := p.returns[a.next]
 		for _, o := range open {
 			if o.changes || a.done&o.bit != 0 {
 				continue
@@ -187,7 +182,6 @@ func (p *pass) reach(a attempt) {
 			if next, ok := object.step(p.key, a.state, o.op); ok && next == a.state {
 				a.done |= o.bit
 			} else if object.passed != nil && object.passed(p.key, a.state, o.op) {
-				p.deadEnd = max(p.deadEnd, o.ret)
 				return
 			}
 		}
@@ -229,15 +223,13 @@ func atMost(a, b []int32) bool {
 // because the others stay possible for longer.
 func (p *pass) follow(a attempt) {
 	var moves []openOp
-	reading := false
-	for _, o := range p.returns[a.next].open {
-		if a.done&o.bit == 0 && !slices.ContainsFunc(moves, func(m openOp) bool { return m.kind == o.kind }) {
-			moves, reading = append(moves, o), reading || !o.changes
+	for i, o := range p.returns[a.next] {
+		if a.done&o.bit == 0 && (i == 0 || p.useful(a.place, o.op)) &&
+			!slices.ContainsFunc(moves, func(m openOp) bool { return m.kind == o.kind }) {
+			moves = append(moves, o)
 		}
 	}
-	if p.key.object.commutes && !reading {
-		moves = moves[:1] // the other changes can just as well come after this one
-	} else if len(p.kinds) > 0 {
+	if slices.ContainsFunc(p.kinds, func(all []*op) bool { return p.useful(a.place, all[0]) }) {
 		p.wait(attempt{place: a.place, used: a.used, cost: a.cost + price, spends: true})
 	}
 	for _, o := range slices.Backward(moves) { // the last attempt is the next one
@@ -247,11 +239,19 @@ func (p *pass) follow(a attempt) {
 	}
 }
 
+// useful reports whether an operation may have to come before the one that returns.
+func (p *pass) useful(at place, o *op) bool {
+	helps := p.key.object.helps
+	return helps == nil || !o.changes || slices.ContainsFunc(p.returns[at.next], func(waiting openOp) bool {
+		return at.done&waiting.bit == 0 && helps(o, waiting.op)
+	})
+}
+
 // spend lets one unanswered change take effect.
 func (p *pass) spend(a attempt) {
 	for kind, all := range p.kinds {
 		n := int(a.used[kind])
-		if n == len(all) || all[n].call > p.returns[a.next].at {
+		if n == len(all) || all[n].call > p.returns[a.next][0].ret || !p.useful(a.place, all[n]) {
 			continue
 		}
 		if next, ok := p.key.object.step(p.key, a.state, all[n]); ok && next != a.state {

@@ -22,7 +22,7 @@ func (k *key) outdated(f *finding, focus *op, ats []int32) bool {
 		}
 		writers := k.writers(seen, focus.ret)
 		if len(writers) == 0 && seen.value != none && k.texts[seen.value] != `""` && k.texts[seen.value] != "null" {
-			k.neverWritten(f, focus, seen)
+			k.unwritten(f, focus, seen, append(k.writers(seen, never), nil)[0])
 			return true
 		}
 		for _, at := range ats {
@@ -64,14 +64,36 @@ func (k *key) staleValue(f *finding, focus, w *op) {
 	f.Message = fmt.Sprintf("%s, although %s", k.describe(focus), hadBeen(by, f.Focus))
 }
 
-func (k *key) neverWritten(f *finding, focus *op, seen access) {
+// unwritten explains a value that no operation may have written before the focus returned. later is
+// the first one that may have written it afterwards, or nil.
+func (k *key) unwritten(f *finding, focus *op, seen access, later *op) {
 	f.Name, f.Ops = checker.DirtyRead, []*history.Operation{f.Focus}
-	f.Message = fmt.Sprintf("%s, although no client had asked to write %s by then", k.describe(focus),
-		k.show(seen.value))
-	if at, failed := k.failed[seen.value]; failed {
-		w := &k.h.Operations[at]
-		f.Ops = append(f.Ops, w)
-		f.Message = fmt.Sprintf("%s, although %s", k.describe(focus), checker.ShowRefused(w, f.Focus))
-	}
 	f.Proof = "no operation that may have taken effect wrote this value."
+	name, refused := k.name, k.refusedWrite(seen)
+	if len(k.registers) > 0 {
+		name = k.plainName(seen.register)
+	}
+	switch {
+	case later != nil:
+		w := k.source(later)
+		f.Name, f.Ops, f.Message = checker.NonLinearizable, append(f.Ops, w), k.endedBefore(focus, w)
+		f.Proof = "a value cannot be read before an operation writes it."
+	case refused != nil:
+		f.Ops = append(f.Ops, refused)
+		f.Message = fmt.Sprintf("%s, although %s", k.describe(focus), checker.ShowRefused(refused, f.Focus))
+	default:
+		f.Message = fmt.Sprintf("%s, although no client ever asked to write %s = %s", k.describe(focus),
+			checker.ShowKey(name), k.show(seen.value))
+	}
+}
+
+// refusedWrite returns the first failed operation that asked to write a value, or nil.
+func (k *key) refusedWrite(seen access) *history.Operation {
+	seen.writes = true
+	for i := range k.fails {
+		if o := &k.fails[i]; slices.Contains(o.txn, seen) || o.txn == nil && o.value == seen.value {
+			return k.source(o)
+		}
+	}
+	return nil
 }

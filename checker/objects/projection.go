@@ -24,7 +24,7 @@ const projectTime = 2 * time.Second
 // direction.
 //
 // The check is incomplete: two registers may each be linearizable, but not together. A register is
-// left out if one transaction wrote to it twice, because only the last value would count as written.
+// left out if one transaction wrote to it twice, because only one value would count as written.
 func refuteByRegister(ctx context.Context, k *key) []*finding {
 	alone := *k.h
 	alone.Operations, alone.Faults, alone.Roles = nil, nil, nil // messages get these later

@@ -224,8 +224,7 @@ func (q *queueValues) addDequeue(at int32, o *op) *finding {
 		return f
 	case o.ret < k.ops[e].call:
 		f := k.pair(checker.NonLinearizable, [2]int32{at, e})
-		f.Message = fmt.Sprintf("%s and ended %s %s began", k.describe(o),
-			checker.ShowGap(f.Ops[1].CallTime-f.Focus.ReturnTime, "before"), checker.ShowWrite(f.Ops[1]))
+		f.Message = k.endedBefore(o, f.Ops[1])
 		f.Proof = "a value cannot be dequeued before an operation enqueues it."
 		return f
 	case q.dequeue[o.value] != none:

@@ -201,6 +201,9 @@ func (q *queueValues) goneValues(by int32, values, takers []int32) *finding {
 		f.Proof = fmt.Sprintf("only %s without an answer can have taken a value by then, one value each, and these "+
 			"are %d values.", checker.ShowCount(n, "dequeue"), len(values))
 	}
+	if slices.ContainsFunc(values, func(e int32) bool { return k.dequeued(k.ops[e].value) }) { // equal messages
+		shows = "too few answers show " + map[bool]string{true: "this value", false: "these values"}[len(takers) == 0]
+	}
 	if o.kind == queueDequeue {
 		later := k.source(&k.ops[q.enqueue[o.value]])
 		f.Name, f.Ops = checker.Reordered, append(f.Ops, later)
@@ -213,6 +216,11 @@ func (q *queueValues) goneValues(by int32, values, takers []int32) *finding {
 		checker.ShowGap(f.Focus.CallTime-first.ReturnTime, "later"), k.describe(o), shows)
 	f.Proof = cmp.Or(f.Proof, emptyWithout)
 	return f
+}
+
+// dequeued reports whether an answer shows a value.
+func (k *key) dequeued(v int32) bool {
+	return slices.ContainsFunc(k.ops, func(o op) bool { return o.kind == queueDequeue && o.value == v })
 }
 
 func wereMore(n int) string {

@@ -43,7 +43,7 @@ func (c SetFull) Check(ctx context.Context, h *history.History) checker.Check {
 		check.Verdict, check.Message = checker.Vacuous,
 			"No element was acknowledged or seen, so no read had to show any."
 	case check.Verdict == checker.Valid:
-		check.Message = fmt.Sprintf("All of %.0f acknowledged elements were in the last reads; %.0f were missing for a "+
+		check.Message = fmt.Sprintf("None of %.0f elements that were acknowledged or seen is lost; %.0f were missing for a "+
 			"while, the longest for %.3f s.",
 			seen, figures["stale_elements"], figures["stale_seconds"])
 	}
@@ -80,7 +80,7 @@ func (k *key) unread() bool {
 
 // elementReads summarizes the reads of one element.
 type elementReads struct {
-	add     int32 // the operation that may have added it, or none
+	add     int32 // the first operation that may have added it, or none
 	known   *op   // the first operation that proves that it is there
 	present *op   // the last called read that shows it
 	absent  *op   // the last called read that misses it, although it was known
@@ -95,7 +95,10 @@ func (k *key) setFull(figures map[string]float64) []*finding {
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == setAdd {
 			l := &lives[o.value]
-			if l.add = int32(i); !o.unknown() && (l.known == nil || o.ret < l.known.ret) {
+			if l.add == none {
+				l.add = int32(i)
+			}
+			if !o.unknown() && (l.known == nil || o.ret < l.known.ret) {
 				l.known = o
 			}
 		}
@@ -201,14 +204,16 @@ func (k *key) heldAtEnd(v int32) bool {
 
 func (k *key) lostElement(l *elementReads) *finding {
 	f := &finding{Name: checker.LostWrite, Focus: k.source(l.absent)}
-	add := k.source(&k.ops[l.add])
-	f.Ops = []*history.Operation{add, k.source(l.known), f.Focus}
-	fate := acked(add)
+	known := k.source(l.known)
+	f.Ops = []*history.Operation{known, f.Focus}
+	fate := acked(known)
 	if l.known.kind == setRead {
-		fate = fmt.Sprintf("%s was seen by client %v at %s", checker.ShowWrite(add), f.Ops[1].Process,
-			checker.ShowTime(f.Ops[1].ReturnTime))
+		add := k.source(&k.ops[l.add])
+		f.Ops = append(f.Ops, add)
+		fate = fmt.Sprintf("%s was seen by client %v at %s", checker.ShowWrite(add), known.Process,
+			checker.ShowTime(known.ReturnTime))
 	}
-	span := f.Focus.CallTime - max(f.Ops[1].ReturnTime, time.Duration(0))
+	span := f.Focus.CallTime - max(known.ReturnTime, time.Duration(0))
 	f.Message = fmt.Sprintf("%s, but %s %s, and no read that was called after that showed it", fate,
 		checker.ShowGap(span, "later"), k.describe(l.absent))
 	f.Proof = "from some time on, every read must show an element that was acknowledged or seen."

@@ -104,7 +104,9 @@ func TestSetFull_Agrees(t *testing.T) {
 	for range rounds {
 		s := checkertest.RandomShape(r)
 		ops := s.Play(r, &generator{reference: setReference(), Rand: r, Shape: s, holds: make(map[history.Process]string)})
-		check := SetFull{}.Check(context.Background(), &history.History{Operations: ops})
+		checkertest.Stamp(ops)
+		h := &history.History{Operations: ops}
+		check := SetFull{}.Check(context.Background(), h)
 		want, stale := setFullReference(ops)
 		if want == checker.Valid && vacuous(ops) {
 			want = checker.Vacuous
@@ -116,6 +118,9 @@ func TestSetFull_Agrees(t *testing.T) {
 		verdicts[want]++
 		for _, a := range check.Anomalies {
 			names[a.Name]++
+			if err := checkertest.Truthful(h, a); err != nil {
+				t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
+			}
 		}
 	}
 	t.Logf("%d histories: %v; findings: %v", rounds, verdicts, names)

@@ -210,8 +210,7 @@ func (k *key) shownTwice(by *history.Operation, did string, v int32) *finding {
 func (k *key) neverAdded(by *history.Operation, did string, v int32) *finding {
 	f := &finding{Name: checker.DirtyRead, Focus: by, Ops: []*history.Operation{by}}
 	f.Message = fmt.Sprintf("%s, with %s in it, although ", did, k.show(v))
-	if at, failed := k.failed[v]; failed {
-		w := &k.h.Operations[at]
+	if w := k.refusedWrite(access{value: v}); w != nil {
 		f.Ops = append(f.Ops, w)
 		f.Message += checker.ShowRefused(w, by) + ": a refused operation must have no effect"
 	} else {

@@ -21,6 +21,12 @@ func UnorderedQueue(l checker.Limits) checker.Checker {
 	c.object.chooseUnknown = func(k *key) *key { return chooseQueue(k, false) }
 	c.object.start = func(*key) any { return pack([]int32{0}) }
 	c.object.step = stepUnordered
+	c.object.helps = func(change, other *op) bool {
+		if change.kind == queueEnqueue {
+			return other.kind == queueDequeue && other.value == change.value
+		}
+		return other.kind == queueEmpty
+	}
 	c.object.showState = func(k *key, state any) string { return showElements(k, state.(string)[4:]) }
 	return c
 }

@@ -19,9 +19,10 @@ import (
 func kinds() []checkertest.Kind {
 	names := []string{checker.StaleRead, checker.LostWrite, checker.DirtyRead, checker.Reordered, checker.NonLinearizable}
 	all := []checkertest.Kind{
-		{Name: "register", Definition: definition, Object: newRegister(false), Judge: judge, Histories: 2_500, Quick: 60},
+		{Name: "register", Definition: definition, Object: newRegister(false), Judge: judge, Histories: 2_500, Quick: 60,
+			Finals: true},
 		{Name: "cas-register", Definition: definition, Object: newRegister(true), Judge: judge, Histories: 7_500, Quick: 50,
-			Anomalies: names},
+			Anomalies: names, Finals: true},
 	}
 	for start := range 2 { // the first write writes 1, so with the initial value 1 this value recurs
 		all = append(all, checkertest.Kind{

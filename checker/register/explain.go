@@ -118,20 +118,14 @@ func lastReturn(k *key, ats []int32) int32 {
 	return last
 }
 
-// dirty finds the first operation that saw a value that was never written, or whose only writes by
-// then failed.
+// dirty finds the first operation that saw a value that was never written, or whose write failed.
 func (j *judgement) dirty() []*finding {
 	k := j.key
 	written := k.firstWriters()
 	first := int32(none)
 	for i := range k.ops {
 		o := &k.ops[i]
-		v, ok := o.shows()
-		if !ok || v == initial || o.unknown() {
-			continue
-		}
-		refused, failed := k.failed[v]
-		if w := written[v]; w == none || k.ops[w].call > o.ret && failed && k.h.Operations[refused].Call < o.ret {
+		if v, ok := o.shows(); ok && v != initial && !o.unknown() && written[v] == none {
 			j.Figures["dirty_reads"]++
 			if first == none {
 				first = int32(i)

@@ -13,7 +13,8 @@ func (j *judgement) toFinding(c *conflict) *finding {
 // cameBack names a conflict that tooFewWrites found. If one acknowledged write is enough to prove
 // it, the value is stale. If a cas replaced this value, the write is lost.
 func (k *key) cameBack(c *conflict) *finding {
-	f := &finding{name: checker.NonLinearizable, key: k, focus: c.focus, with: c.with, kind: c.kind, times: len(c.ops) / 2}
+	f := &finding{name: checker.NonLinearizable, key: k, focus: c.focus, with: c.with, kind: c.kind}
+	f.times = len(c.ops) / 2
 	f.ops, f.short = k.withWritesOf(c.focus, c.ops...)
 	if f.times == 1 && k.ops[c.with].writes() {
 		if f.name = checker.StaleRead; k.ops[c.focus].kind == cas {

@@ -10,12 +10,12 @@ import (
 // proof returns the sentence that says which operations cannot be ordered: "the writes of 12 and 19
 // and this read cannot be put in any order that a single register allows, whatever the other
 // operations did."
-func (f *finding) proof() string {
+func (f *finding) proof(operations int) string {
 	if len(f.ops) == 1 {
 		return f.one()
 	}
 	const most = 6
-	subject := fmt.Sprintf("these %d operations", len(f.ops))
+	subject := fmt.Sprintf("these %d operations", operations)
 	if len(f.ops) <= most {
 		subject = f.list()
 	}
@@ -27,11 +27,14 @@ func (f *finding) proof() string {
 }
 
 func (f *finding) one() string {
-	if f.kind == neverWritten {
+	switch f.kind {
+	case neverWritten:
 		return "no order of the operations can explain this one: no operation that may have taken effect by then wrote " +
 			"what it saw."
+	case casContradictsItself:
+		return "no order of the operations can explain this one, which contradicts itself."
 	}
-	return "no order of the operations can explain this one, which contradicts itself."
+	return "no order of the operations can explain this one, whatever the others did."
 }
 
 // list returns "the writes of 12 and 19, the cas from 19 to 20 and this read".

@@ -58,6 +58,9 @@ func (k *key) staleness(s *valueChains, f finals) []stale {
 		}
 		w := acked.earliestAfter(ages[v])
 		if s != nil {
+			if by := s.writer[v]; by != none && k.ops[by].call > ages[v] {
+				continue // it was seen before it was written, which is an anomaly of its own and gives it no age
+			}
 			w = k.earlier(w, s.goneAfter[v])
 		}
 		if w == none || k.ops[w].ret > r.call {

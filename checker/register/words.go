@@ -13,7 +13,7 @@ import (
 // it. Everything in it comes from the history.
 func (f *finding) toEngine() *engine.Finding {
 	k := f.key
-	out := &engine.Finding{Name: f.name, Focus: k.source(f.focus), Proof: f.proof()}
+	out := &engine.Finding{Name: f.name, Focus: k.source(f.focus)}
 	for _, at := range f.ops {
 		out.Ops = append(out.Ops, k.source(at))
 	}
@@ -29,6 +29,7 @@ func (f *finding) toEngine() *engine.Finding {
 	default:
 		out.Message = f.otherMessage()
 	}
+	out.Proof = f.proof(len(out.Ops))
 	return out
 }
 
@@ -159,10 +160,11 @@ func (f *finding) whyNotBack() string {
 	k := f.key
 	v, _ := k.shownValue(f.focus)
 	if f.times == 1 {
-		return fmt.Sprintf(", although %s, and no write of %s can have taken effect since then", k.showAnswer(f.with), v)
+		return fmt.Sprintf(", although %s, and no write of %s can have taken effect in between", k.showAnswer(f.with), v)
 	}
-	return fmt.Sprintf(", so %s had changed to %s at least %d times while no acknowledged write of it was open, although "+
-		"only %s of it without an answer had been called", k.name, v, f.times, checker.ShowCount(f.times-1, "write"))
+	return fmt.Sprintf(", so %s had changed to %s at least %d times while no acknowledged write of it was open, "+
+		"although only %s of it without an answer had been called", k.name, v, f.times,
+		checker.ShowCount(f.times-1, "write"))
 }
 
 // whyUnwritten returns ", which only client 2's cas of x from 1 to 2 can have led to, although no

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/checker/checkertest"
 	"schism/history"
 )
 
@@ -53,6 +54,7 @@ func randomHistory(r *rand.Rand, lists bool) *history.History {
 		}
 		h.Operations = append(h.Operations, o)
 	}
+	checkertest.Stamp(h.Operations)
 	return h
 }
 

@@ -12,7 +12,10 @@ import (
 
 // witness is the reason why one version is older than another: two operations of one session, in
 // this order.
-type witness struct{ before, after *history.Operation }
+type witness struct {
+	before, after *history.Operation
+	reads         bool // the newer version is the one that after saw, not the one that it wrote
+}
 
 // place is the newest version that a session knows on one key.
 type place struct {
@@ -109,12 +112,12 @@ func (r *register) call(o *history.Operation) {
 	v := r.versions[history.Text(value)]
 	r.written[v] = true
 	if last, known := r.at[o.Process]; known && last.version != 0 {
-		r.order.add(last.version, v, &witness{last.op, o})
+		r.order.add(last.version, v, &witness{last.op, o, false})
 	}
 	if o.F == history.CAS {
 		from, _, _ := history.SplitPair(o.Input)
 		if u, known := r.versions[history.Text(from)]; known && u != 0 {
-			r.order.add(u, v, &witness{o, o})
+			r.order.add(u, v, &witness{o, o, false})
 		}
 	}
 	if o.Outcome != history.OK {
@@ -157,7 +160,7 @@ func (r *register) see(o *history.Operation, value history.Value) {
 	var path []edge
 	contradicts := v == 0
 	if v != 0 && last.version != 0 {
-		path, contradicts = r.order.add(last.version, v, &witness{last.op, o})
+		path, contradicts = r.order.add(last.version, v, &witness{last.op, o, true})
 	}
 	if contradicts {
 		r.found = append(r.found, r.wentBack(o, last, value, path))

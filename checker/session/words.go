@@ -80,11 +80,12 @@ func (w *witness) text() string {
 	if w.before == w.after {
 		return checker.ShowWrite(w.after)
 	}
-	return fmt.Sprintf("client %v %s, then %s", w.before.Process, operationText(w.before), operationText(w.after))
+	return fmt.Sprintf("client %v %s, then %s", w.before.Process, operationText(w.before, false),
+		operationText(w.after, w.reads))
 }
 
-func operationText(o *history.Operation) string {
-	if v, writes, _ := checker.Written(o); writes && (o.F == history.Write || o.Outcome != history.Fail) {
+func operationText(o *history.Operation, reads bool) string {
+	if v, writes, _ := checker.Written(o); writes && !reads && (o.F == history.Write || o.Outcome != history.Fail) {
 		return "wrote " + checker.ShowValue(v)
 	}
 	v, _ := checker.Shown(o)

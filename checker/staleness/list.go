@@ -50,7 +50,7 @@ func lists(k *checker.Key) (*timeline, string) {
 		if err != nil {
 			return nil, fmt.Sprintf("event %d: %v", o.Call, err)
 		}
-		l.reads = append(l.reads, seen{upTo, o})
+		l.reads = append(l.reads, seen{upTo: upTo, op: o})
 	}
 	return l, ""
 }

@@ -34,6 +34,7 @@ type write struct {
 type seen struct {
 	upTo int64
 	op   *history.Operation
+	by   *history.Operation // for a register: the operation that returned at upTo; nil for the initial value
 }
 
 func measure(ctx context.Context, k *checker.Key, asLists bool) (measured, string) {
@@ -78,7 +79,7 @@ func (l *timeline) measure(ctx context.Context) (m measured, problem string) {
 		}
 		missed := l.writes[first[from]].op
 		// The clocks may show the opposite order.
-		m.take(staleRead{read: r.op, missed: missed, time: max(r.op.CallTime-missed.ReturnTime, 0),
+		m.take(staleRead{read: r.op, missed: missed, older: r.by, time: max(r.op.CallTime-missed.ReturnTime, 0),
 			versions: n - acked.below(from)})
 	}
 	return m, ""
@@ -103,8 +104,8 @@ func (c counter) below(at int) (n int) {
 
 // registers reads the operations on a register.
 func registers(k *checker.Key) (*timeline, string) {
-	since := map[string]int64{string(k.Initial): -1} // by value: the first event at which it was certainly there
-	written := map[string]bool{string(k.Initial): true}
+	since := map[string]seen{string(k.Initial): {upTo: -1}} // by value: the first event at which it was certainly there
+	written := map[string]int64{string(k.Initial): -1}      // by value: the call of its write
 	l := new(timeline)
 	for _, o := range k.Ops {
 		value, writes, err := checker.Written(o)
@@ -113,30 +114,36 @@ func registers(k *checker.Key) (*timeline, string) {
 		}
 		if writes && o.Outcome != history.Fail {
 			text := history.Text(value)
-			if written[text] {
+			if _, again := written[text]; again {
 				return nil, fmt.Sprintf("event %d writes %s again: the check needs unique values",
 					o.Call, checker.ShowValue(value))
 			}
-			written[text] = true
+			written[text] = o.Call
 			if o.Outcome == history.OK {
-				earliest(since, text, o.Return)
+				earliest(since, text, o)
 				l.writes = append(l.writes, write{o.Call, o})
 			}
 		}
+	}
+	var reads []*history.Operation // of values whose write had begun: the others have no age
+	for _, o := range k.Ops {
 		if value, saw := checker.Shown(o); saw {
-			earliest(since, history.Text(value), o.Return)
+			if call, is := written[history.Text(value)]; is && call < o.Return {
+				earliest(since, history.Text(value), o)
+				reads = append(reads, o)
+			}
 		}
 	}
-	for _, o := range k.Ops {
-		if value, saw := checker.Shown(o); saw && written[history.Text(value)] {
-			l.reads = append(l.reads, seen{since[history.Text(value)], o})
-		}
+	for _, o := range reads {
+		value, _ := checker.Shown(o)
+		first := since[history.Text(value)]
+		l.reads = append(l.reads, seen{first.upTo, o, first.by})
 	}
 	return l, ""
 }
 
-func earliest(since map[string]int64, text string, event int64) {
-	if at, known := since[text]; !known || event < at {
-		since[text] = event
+func earliest(since map[string]seen, text string, o *history.Operation) {
+	if first, known := since[text]; !known || o.Return < first.upTo {
+		since[text] = seen{upTo: o.Return, by: o}
 	}
 }

@@ -132,18 +132,22 @@ func brute(h *history.History) (stale int, most time.Duration, versions int) {
 		if !isRead {
 			continue
 		}
-		since, written := int64(1<<40), history.IsNil(value)
-		for j := range h.Operations {
-			o := &h.Operations[j]
-			wrote, writes := checkertest.WrittenValue(o)
-			written = written || writes && o.Outcome != history.Fail && string(wrote) == string(value)
-			if v, saw := checkertest.ReadValue(o); saw && string(v) == string(value) || writes && o.Outcome == history.OK &&
-				string(wrote) == string(value) {
+		since, begun := int64(1<<40), int64(1<<40)
+		for _, o := range h.Operations {
+			wrote, writes := checkertest.WrittenValue(&o)
+			if writes && o.Outcome != history.Fail && string(wrote) == string(value) {
+				if begun = o.Call; o.Outcome == history.OK {
+					since = o.Return
+				}
+			}
+		}
+		for _, o := range h.Operations {
+			if v, saw := checkertest.ReadValue(&o); saw && string(v) == string(value) && o.Return > begun {
 				since = min(since, o.Return)
 			}
 		}
-		if !written {
-			continue // a value that was never written has no age
+		if r.Return < begun && !history.IsNil(value) {
+			continue // a value that was not written by then has no age
 		}
 		if history.IsNil(value) {
 			since = -1
@@ -296,6 +300,15 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		}
 		if want := fmt.Sprint(stale, most.Seconds(), versions); got != want || check.Verdict != checker.Valid {
 			t.Fatalf("seed %d: %s, want %s\n%+v", seed, got, want, h.Operations)
+		}
+		limited := Checker{Lists: lists, Limits: Limits{Time: time.Millisecond}}.Check(context.Background(), h)
+		if len(limited.Anomalies) != min(stale, 1) {
+			t.Fatalf("seed %d: %d stale reads, and the anomalies are %+v", seed, stale, limited.Anomalies)
+		}
+		for _, a := range limited.Anomalies {
+			if err := checkertest.Truthful(h, a); err != nil {
+				t.Fatalf("seed %d: %v\n%s", seed, err, checkertest.Dump(h.Operations))
+			}
 		}
 		if other := (Checker{}).Check(context.Background(), checkertest.StartAt(h, "0")); !lists &&
 			other.Message != check.Message {

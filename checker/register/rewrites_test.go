@@ -1,0 +1,129 @@
+package register
+
+import (
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/checker/checkertest"
+	"schism/history"
+	"schism/history/importers"
+)
+
+// A register with few values and many time-outs is refuted without a search if it loses its data,
+// or if its value keeps changing after all clients have stopped.
+func TestRefute_ManyTimeOuts(t *testing.T) {
+	for name, c := range map[string]struct {
+		reads []string
+		want  string
+	}{
+		"wiped":    {[]string{"null"}, checker.StaleRead},
+		"changing": {slices.Repeat([]string{"1", "2"}, 40), checker.NonLinearizable},
+	} {
+		r := rand.New(rand.NewPCG(3, 4))
+		ops := play(r, checkertest.Shape{Operations: 600, Clients: 10, Values: 5, Unknown: 0.1})
+		for _, v := range c.reads {
+			ops = append(ops, history.Operation{Key: "x", F: history.Read, Output: history.Value(v), Outcome: history.OK,
+				Call: int64(2 * len(ops)), Return: int64(2*len(ops) + 1)})
+		}
+		checkertest.Stamp(ops)
+		h := &history.History{Operations: ops}
+		j := newJudgement(split(h)[0])
+		if j.Decide(t.Context()); j.Verdict != checker.Invalid {
+			t.Fatalf("%s: %v without a search", name, j.Verdict)
+		}
+		found := Checker{Limits: checker.Limits{Once: true}}.Check(t.Context(), h).Anomalies
+		if len(found) != 1 || found[0].Name != c.want || len(found[0].Ops) > 60 {
+			t.Fatalf("%s: want a %s with a short proof: %+v", name, c.want, found)
+		}
+		if err := checkertest.Truthful(h, found[0]); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// Each write without an answer excuses one return of its value, and an open write excuses all.
+func TestRefute_TooFewWrites(t *testing.T) {
+	for text, refuted := range map[string]bool{
+		"w1 w2 r1":             true,
+		"w1 w2 r1 w1":          true,
+		"w1 w2 w1 r1":          false,
+		"?1 w2 r1 r1":          false,
+		"?1 w2 r1 w2 r1":       true,
+		"?1 w2 r1 w2 r1 ?1":    true,
+		"?1 w2 r1 w2 ?1 r1":    false,
+		"?1 ?2 r1 r2 r1":       false,
+		"?1 ?2 r1 r2 r1 r2":    true,
+		"w1 (1 w2 r1 w2 r1":    false,
+		"w1 (2 r1 r2 r1":       true,
+		"w1 w2 w1 [2 r1 ] r1":  true,
+		"w1 w2 w1 [2 r1 r1 ] ": false,
+	} {
+		var ops []history.Operation // w writes, r reads, ? has no answer, ( is open to the end and [ up to ]
+		open := 0
+		for i, word := range strings.Fields(text) {
+			o := history.Operation{Key: "x", F: history.Write, Input: history.Value(word[1:]), Outcome: history.OK,
+				Call: int64(2 * i), Return: int64(2*i + 1)}
+			switch word[0] {
+			case 'r':
+				o.F, o.Input, o.Output = history.Read, nil, o.Input
+			case '?':
+				o.Outcome = history.Info
+			case '(', '[':
+				o.Return, open = 100, i
+			case ']':
+				ops[open].Return = o.Call
+				continue
+			}
+			ops = append(ops, o)
+		}
+		if got := split(&history.History{Operations: ops})[0].tooFewWrites() != nil; got != refuted {
+			t.Errorf("%s: refuted is %v", text, got)
+		}
+	}
+}
+
+// Porcupine's logs are real runs of Jepsen, with five values and many time-outs.
+func TestSentences_JepsenRuns(t *testing.T) {
+	dir, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	logs, _ := filepath.Glob(filepath.Join(strings.TrimSpace(string(dir)), "test_data/jepsen/*.log"))
+	models := importers.Models()
+	model := models[slices.IndexFunc(models, func(m importers.Model) bool { return m.Name == history.ModelCASRegister })]
+	invalid := 0
+	for _, log := range logs {
+		text, err := os.ReadFile(log)
+		if err != nil || len(text) == 0 {
+			continue // the number of invalid logs shows if one is missing
+		}
+		imported, err := importers.Read(strings.NewReader(string(text)), "", model)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h := imported.History
+		checkertest.Stamp(h.Operations)
+		found := Checker{Limits: checker.Limits{Once: true}}.Check(t.Context(), h).Anomalies
+		invalid += min(len(found), 1)
+		for _, a := range found {
+			if err := checkertest.Truthful(h, a); err != nil {
+				t.Errorf("%s: %v", filepath.Base(log), err)
+			}
+			proof := slices.DeleteFunc(slices.Clone(h.Operations), func(o history.Operation) bool {
+				return !slices.Contains(a.Ops, o.Call)
+			})
+			if definition.Porcupine(proof) {
+				t.Errorf("%s: the proof %v is linearizable", filepath.Base(log), a.Ops)
+			}
+		}
+	}
+	if invalid != 79 {
+		t.Errorf("%d logs are invalid, want 79", invalid)
+	}
+}
