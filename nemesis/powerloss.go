@@ -71,7 +71,7 @@ func (c *cutPower) Bites(ctx context.Context, e *Env) (bool, string, error) {
 		}
 		words = append(words, node+" "+c.lost[i])
 	}
-	return true, seen + "; lost without fsync: " + strings.Join(words, ", "), nil
+	return true, seen + "; lost without fsync: " + strings.Join(words, "; "), nil
 }
 
 // OnDisk is a fault that needs disks that can fail.

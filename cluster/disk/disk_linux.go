@@ -228,12 +228,12 @@ func (l loss) String() string {
 		parts = append(parts, fmt.Sprintf("content of %s (%d kB)", firstFiles(l.files), (l.bytes+999)/1000))
 	}
 	if l.names > 0 {
-		parts = append(parts, fmt.Sprintf("names changed: %d", l.names))
+		parts = append(parts, fmt.Sprintf("changes of names (%d)", l.names))
 	}
 	if len(parts) == 0 {
 		return "nothing"
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(parts, " and ")
 }
 
 // losePower removes what was not fsynced. To prove the loss, it writes a file without fsync, and

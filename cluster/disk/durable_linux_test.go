@@ -352,7 +352,7 @@ func TestLosePower_NamesFiles(t *testing.T) {
 	d := newDisk(t)
 	must(t, writeSynced(filepath.Join(d.Data(), "log"), "kept"),
 		os.WriteFile(filepath.Join(d.Data(), "myid"), []byte("1"), 0o644))
-	const want = "content of myid (17 kB); names changed: 1"
+	const want = "content of myid (17 kB) and changes of names (1)"
 	if lost, err := d.Change(cluster.DiskChange{Do: cluster.LosePower}); lost != want {
 		t.Errorf("got %q, %v; want %q", lost, err, want)
 	}
