@@ -19,8 +19,8 @@ import (
 	"schism/internal/testenv"
 )
 
-// shell is a database in a program that reads requests from its input. An answer has a line "n|value"
-// for each row, and ends with the line "done".
+// shell is a database in a program that reads requests from its input. An answer has a line
+// "n|value" for each row, and ends with the line "done".
 type shell struct {
 	program      func(data string) *exec.Cmd
 	readRequest  string
