@@ -41,7 +41,7 @@ func (r *Runtime) command(ctx context.Context, env []string, stdin io.Reader, lo
 	if err == nil {
 		return nil
 	}
-	lines, shown := strings.Split(strings.TrimSpace(said.String()), "\n"), 1
+	lines, shown := strings.FieldsFunc(strings.TrimSpace(said.String()), isLineEnd), 1
 	if slices.Contains(args, "build") {
 		shown = 16 // they have the step that failed
 	}
@@ -50,6 +50,8 @@ func (r *Runtime) command(ctx context.Context, env []string, stdin io.Reader, lo
 	}
 	return cmp.Or(context.Cause(ctx), err)
 }
+
+func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }
 
 // usesCommand reports whether the command docker builds and pulls images. Only it has BuildKit and
 // the user's logins. Without it, the engine does what it can alone. Podman needs no help.
