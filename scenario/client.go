@@ -85,7 +85,7 @@ func (c *ClientSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 			c.written = f.Value
 		case "port":
 			d.Value(f.Value, &c.Port)
-		case "dir", "env", "image":
+		case "dir", "env", "image", "spares":
 			d.Fail(f.Key, "exec: python3 client.py", "%s is for a client program, and there is none", f.Key.Value)
 		default:
 			d.Unknown(f.Key, "field", []string{"driver", "options", "exec", "image", "dir", "env", "port"})
@@ -206,6 +206,7 @@ func (s *Scenario) checkProgram(d *strictyaml.Document) {
 			"the nodes have no port %q", program.Port)
 	}
 	program.CheckEnv(s.Nodes(), d)
+	program.CheckSpares(d)
 	const hint = "write none, or use a driver that has sessions"
 	if s.Workload.Retry == workload.RetrySame {
 		d.Errorf(hint, []any{&s.Workload.Retry, &s.Workload}, "client programs have no sessions, which retry: %s needs",

@@ -28,7 +28,7 @@ func (r *Runner) sit(i int) seat {
 			nodes = r.Nodes
 		}
 		first := i % len(nodes)
-		return &connection{Connect(mode, r.Dial, nodes, first, Limits{r.Timeout, r.Attempt}), nodes[first]}
+		return &connection{Connect(mode, r.dial, nodes, first, Limits{r.Timeout, r.Attempt}), nodes[first]}
 	}
 	s := seat{reads: at(r.Readers)}
 	if s.writes = s.reads; !slices.Equal(r.Readers, r.Writers) {

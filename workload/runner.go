@@ -53,6 +53,7 @@ type Runner struct {
 	// process number, which is higher by Clients.
 	FirstProcess history.Process
 
+	spares  spares
 	seats   []seat        // that Open has connected
 	written []chan string // for each watcher, the last written key, unless it has read that
 
@@ -63,8 +64,10 @@ type Runner struct {
 	late    *Lateness // of an open loop that has ended
 }
 
-// Open dials the clients and connects them, all at the same time. Without it, Run does so.
+// Open dials the clients and connects them, all at the same time, and then their spares. Without
+// it, Run connects the clients, and they have no spares.
 func (r *Runner) Open(ctx context.Context) {
+	began := time.Now()
 	r.seats = make([]seat, r.Clients)
 	var group sync.WaitGroup
 	for i := range r.seats {
@@ -72,11 +75,16 @@ func (r *Runner) Open(ctx context.Context) {
 		group.Go(func() { r.seats[i].open(ctx) })
 	}
 	group.Wait()
+	// A system may accept no more connections, so the spares get only the time that they should need.
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Since(began)+time.Second)
+	defer cancel()
+	r.spares.fill(ctx, r.Dial)
 }
 
 // Run returns when ctx has ended and all pending operations have completed, each within Timeout. It
 // returns at once if the history cannot be written.
 func (r *Runner) Run(ctx context.Context) error {
+	defer r.spares.close() // an idle consumer could hold back messages from the final reads
 	if err := r.check(); err != nil {
 		return err
 	}

@@ -43,6 +43,15 @@ func broke(format string, args ...any) error { return protocolError(fmt.Sprintf(
 // Open starts the program and connects it, if it is not connected yet.
 func (c *client) Open(ctx context.Context) { c.failed = c.connect(ctx) }
 
+// Spares implements workload.Spared.
+func (c *client) Spares() int { return c.session.driver.spares() }
+
+// Spent implements workload.Spared.
+func (c *client) Spent() bool {
+	c.hearOut()
+	return c.program == nil
+}
+
 func (c *client) connect(ctx context.Context) error {
 	c.hearOut()
 	if c.open {
