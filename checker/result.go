@@ -17,6 +17,7 @@ type Result struct {
 	Anomalies  []Anomaly `json:"anomalies"`           // of all checks, worst first
 	Checks     []Check   `json:"checks"`              // each checker's own verdict
 	Worth      []Worth   `json:"worth"`               // the conditions that make the run meaningful
+	Basis      *Basis    `json:"basis,omitempty"`     // nil for a bare history without faults
 	Effects    []Effect  `json:"effects,omitempty"`
 	// Settle is a command that can decide an undecided result, if there is one.
 	Settle   string   `json:"settle,omitempty"`

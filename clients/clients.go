@@ -95,7 +95,7 @@ func Models() []string {
 
 // NotSent is the answer to an operation that never left the client: it definitely had no effect.
 func NotSent(why string) workload.Answer {
-	return workload.Answer{Kind: history.Fail, Error: "not sent: " + why}
+	return workload.Answer{Kind: history.Fail, Error: history.NotSent + why}
 }
 
 // Reason is the error of an attempt in a few words, without the addresses, which differ from run to

@@ -110,6 +110,9 @@ const Mismatch = "mismatch"
 // Aborted is the Error of a transaction that had no effect because the workload asked for that.
 const Aborted = "aborted, as the workload asked"
 
+// NotSent begins the Error of an operation that never left its client.
+const NotSent = "not sent: "
+
 // Served reports whether a system that works gives this answer: the operation succeeded, or it
 // failed only because of what it asked for.
 func Served(outcome Kind, why string) bool {

@@ -64,9 +64,13 @@ func (s *Scenario) Plan() judge.Plan {
 		Aborts:  s.Workload.Aborts > 0,
 		Require: s.Require.forChecker(),
 		Expect:  s.Expect, Choice: s.Choice,
+		Pace: s.pace(), Timings: make(map[string]judge.Timing),
 	}
-	for _, f := range s.Nemesis.Faults(s.Workload.Duration) {
-		p.Faults = append(p.Faults, judge.Ordered{Kind: f.What.Fault.Kind(), Step: f.Place()})
+	for _, f := range s.Nemesis.Plan(s.Seed, s.Workload.Duration) {
+		if step := f.What; step.Fault != nil {
+			p.Faults = append(p.Faults, judge.Ordered{Kind: step.Fault.Kind(), Step: f.Place()})
+			p.Timings[f.Place()] = judge.Timing{At: f.At, For: step.For, Instant: step.For == 0 && len(step.Meanwhile) == 0}
+		}
 	}
 	for _, c := range judge.Checks() {
 		for _, name := range s.Checks {
@@ -76,6 +80,17 @@ func (s *Scenario) Plan() judge.Plan {
 		}
 	}
 	return p
+}
+
+// pace is the load of the workload. The operations of the schedule and of watchers come on top.
+func (s *Scenario) pace() judge.Pace {
+	w, first, watchers := s.Workload, s.FirstProcess(), 0
+	if w.Watchers {
+		watchers = len(s.Readers())
+	}
+	return judge.Pace{Rate: float64(w.Rate), For: s.Shortest(), Limit: w.Duration, Paced: func(p history.Process) bool {
+		return p >= first && int(p-first)%max(1, w.Clients) >= watchers
+	}}
 }
 
 func (r *Require) forChecker() judge.Require {

@@ -18,6 +18,8 @@ type Plan struct {
 	Kinds    []string // kinds of operations in the workload: each must have succeeded at least once
 	Aborts   bool     // the workload aborts transactions on purpose: at least one must have been aborted
 	Faults   []Ordered
+	Timings  map[string]Timing // of the faults, by their steps
+	Pace     Pace
 	Whole    bool // the history is of a whole run, which ends by reading the states of the nodes
 	Require  Require
 	Expect   Expect
@@ -44,7 +46,7 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 	r.Incidents = exits.Incidents(h)
 	explainLosses(h, r.Checks)
 	r.Anomalies = gather(r.Checks)
-	r.Worth = p.worth(h, len(r.Anomalies) > 0)
+	r.Basis, r.Worth = p.worth(h, len(r.Anomalies) > 0)
 	r.Effects = p.Expect.effects(h)
 	r.Verdict = compose(h, r)
 	forgiven := *r
@@ -59,7 +61,7 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 	return r
 }
 
-func (p Plan) worth(h *history.History, found bool) []checker.Worth {
+func (p Plan) worth(h *history.History, found bool) (*checker.Basis, []checker.Worth) {
 	due := func(all []checker.Worth) []checker.Worth {
 		if h.Halted == nil {
 			return all
@@ -79,9 +81,11 @@ func (p Plan) worth(h *history.History, found bool) []checker.Worth {
 	if h.Halted != nil && !found {
 		worth = append(worth, checker.Worth{What: "the run reached its end", Seen: "ended " + h.Halted.Error})
 	}
+	basis, met := p.basis(h)
+	worth = append(worth, due(met)...)
 	worth = append(worth, due(haveStruck(p.Faults, h))...)
 	worth = append(worth, faultsBit(h)...)
-	return append(worth, due(p.Require.Worth(h))...)
+	return basis, append(worth, due(p.Require.Worth(h))...)
 }
 
 // lookedAtKeys requires that a run without final reads ends with a read of every key.

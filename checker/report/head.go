@@ -17,7 +17,8 @@ type head struct {
 	Glyph   template.HTML
 	Heading string
 	Lede    []fragment
-	Label   string // "Proven:"
+	Basis   []string // what a valid verdict rests on
+	Label   string   // "Proven:"
 	Why     []string
 	Command string // what to do next; may be empty
 	Notes   []string
@@ -165,6 +166,9 @@ func (h *head) valid(in Input) {
 	r := in.Result
 	h.Lede = []fragment{{fmt.Sprintf("All %s%s keep the checked promises, with %s.",
 		count(r.Stats.Operations, "operation", "operations"), keyWords(r), faultCounts(in.History)), ""}}
+	for _, line := range r.Basis.Sentences() {
+		h.Basis = append(h.Basis, ellipsis(plain(line), 300))
+	}
 	h.Label = "This run only:"
 	if seen := strongest(r.Worth); len(seen) > 0 {
 		h.Why = append(h.Why, sentence(strings.Join(seen, "; ")))

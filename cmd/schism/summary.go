@@ -38,6 +38,11 @@ func conclusion(r *checker.Result) string {
 	if caveat := checker.Caveat(r.Anomalies); caveat != "" {
 		b.WriteString(wrap("Note: "+caveat, "  "))
 	}
+	if r.Verdict == checker.Valid {
+		for _, line := range r.Basis.Sentences() {
+			b.WriteString(wrap(line, "  "))
+		}
+	}
 	for _, why := range r.Why {
 		b.WriteString(wrap(why, "  - "))
 	}
