@@ -99,6 +99,7 @@ type life struct {
 	await  func(ctx context.Context, c Condition, within time.Duration, known knownLeaders) (knownLeaders, error)
 	unmet  error // why its condition did not become true
 	over   bool  // a step inside has ended it
+	bypass bypass
 	// meanwhile carries out the steps during which the fault lasts; nil: there are none.
 	meanwhile func(context.Context) error
 }
@@ -238,6 +239,9 @@ func (l *life) prove(ctx context.Context, prefix string) error {
 	bites, seen, err := l.strike.Bites(ctx, l.n.Env)
 	if err != nil {
 		seen = "could not be measured: " + err.Error()
+	}
+	if bites {
+		bites, seen = l.felt(ctx, seen, prefix != "")
 	}
 	if !bites {
 		l.say("▌ %s has no effect: %s", l.kind, seen)

@@ -24,6 +24,9 @@ import (
 const controllerEnv = "SCHISM_TEST_CONTROLLER"
 
 func TestMain(m *testing.M) {
+	if os.Getenv("SCHISM_TEST_TALKER") != "" {
+		process.Talker(os.Args[1], os.Args[2])
+	}
 	if order := os.Getenv(controllerEnv); order != "" {
 		if err := control(order); err != nil {
 			fmt.Fprintln(os.Stderr, err)

@@ -28,6 +28,8 @@ func (c *running) Exec(ctx context.Context, node string, command []string) (stri
 		return "", errClosed
 	}
 	defer c.reaping.Done()
+	c.commands.begin()
+	defer c.commands.end()
 	output, err := n.exec(ctx, command)
 	if err != nil {
 		return output, fmt.Errorf("node %s: %w", node, err)

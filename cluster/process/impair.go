@@ -25,6 +25,7 @@ func (c *running) Impair(ctx context.Context, links map[cluster.Link]cluster.Imp
 			return errNoPackets
 		}
 	}
+	defer c.detours.fault(&c.detours.impaired, len(links) > 0)
 	return c.network.impair(links)
 }
 

@@ -21,6 +21,7 @@ type network struct {
 	port    string // the peer port that probes use
 	probes  *prober
 	conns   int // maximum for each proxy
+	began   time.Time
 
 	cuts    sync.Mutex      // held during setCuts
 	life    context.Context // ended by end
@@ -52,6 +53,7 @@ func newNetwork(nodes []string, ports []cluster.Port, target func(node, port str
 		gates:   map[cluster.Link]*gate{},
 		proxies: map[endpoint]*proxy{},
 		probes:  probes,
+		began:   time.Now(),
 	}
 	n.life, n.end = context.WithCancel(context.Background())
 	for _, l := range links {

@@ -16,8 +16,9 @@ type pipe struct {
 	back     *gate // for messages from dst to src, for example that dst is gone
 	done     <-chan struct{}
 	writing  *crossing
-	line     *line // nil: the link has had no delay so far
-	clean    int   // the noise of the link leaves so many bytes at the beginning
+	line     *line  // nil: the link has had no delay so far
+	usage    *usage // nil: it carries a probe
+	clean    int    // the noise of the link leaves so many bytes at the beginning
 }
 
 func newPipe(src, dst *net.TCPConn, gate, back *gate, done <-chan struct{}) *pipe {
@@ -58,6 +59,8 @@ func (p *pipe) run(buf []byte, n int) {
 
 // deliver writes b. If the receiver is gone, it resets the sender.
 func (p *pipe) deliver(b []byte) bool {
+	p.usage.begin()
+	defer p.usage.end()
 	if p.write(b) == nil {
 		return true
 	}
@@ -68,6 +71,8 @@ func (p *pipe) deliver(b []byte) bool {
 // end returns a delivery that ends the connection.
 func (p *pipe) end(do func()) func([]byte) bool {
 	return func([]byte) bool {
+		p.usage.begin()
+		defer p.usage.end()
 		p.gate.pass(p.done, instant(), do)
 		return false
 	}

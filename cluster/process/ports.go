@@ -17,8 +17,9 @@ const lowestPort = 10000
 // run takes the port. The port is bound but does not listen, so connections to it are refused, as
 // with any dead node.
 type reservation struct {
-	port int
-	fd   int // -1: released
+	port  int
+	fd    int   // -1: released
+	asked usage // its address, by anything that may connect to it
 }
 
 // blockSize is how many ports a run takes at a time. It holds the first one of them as long as it

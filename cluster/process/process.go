@@ -13,6 +13,9 @@
 // B, and B's answers wait. (If the kernel dropped packets instead, the connection could not be
 // established.)
 //
+// A node that learns the real address of a peer goes around the proxy. So during a fault of links,
+// the cluster looks at the sockets of the nodes: see cluster.Bypassable.
+//
 // Each link needs a listener, and two sockets for each connection. So 50 nodes need 7,350 open
 // files here, and some more while they reconnect: see OpenFiles.
 //
@@ -42,6 +45,8 @@ type Runtime struct {
 var (
 	_ cluster.Runtime = Runtime{}
 	_ cluster.Cleaner = Runtime{}
+
+	_ cluster.Bypassable = (*running)(nil)
 )
 
 // Name is "process".
@@ -145,6 +150,8 @@ func (c *running) prepare(temp string) (err error) {
 			return err
 		}
 	}
+	c.doors, c.detours.found, c.detours.changed = c.knownDoors(), make(map[detour]string), make(chan struct{}, 1)
+	c.network.serving.Go(func() { c.watchSockets(c.network.life) })
 	return nil
 }
 

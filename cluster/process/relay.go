@@ -30,6 +30,7 @@ type proxy struct {
 	forth    *gate  // from the node that dials to the other one
 	back     *gate
 	probes   *prober
+	usage    usage           // by nodes
 	life     context.Context // ends with the network
 	slots    chan struct{}
 }
@@ -75,11 +76,14 @@ func (p *proxy) relay(near *net.TCPConn) {
 	defer near.Close()
 	defer context.AfterFunc(p.life, func() { near.Close() })()
 	target, probe := p.target, p.probes.claim(near)
+	usage := &p.usage
 	if probe {
-		target = p.probes.address()
+		target, usage = p.probes.address(), nil
 	}
 	buf := make([]byte, bufferSize)
+	usage.begin()
 	far, held := p.connect(near, target, probe, buf)
+	usage.end()
 	if far == nil {
 		return
 	}
@@ -90,6 +94,7 @@ func (p *proxy) relay(near *net.TCPConn) {
 		forth.clean = probeHeader
 	}
 	back := newPipe(far, near, p.back, p.forth, p.life.Done())
+	forth.usage, back.usage = usage, usage
 	var both sync.WaitGroup
 	both.Go(func() { forth.run(buf, held) })
 	if !probe { // a probe needs no answer, and must not wait until the way back is healed

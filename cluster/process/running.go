@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"sync"
@@ -30,6 +31,9 @@ type running struct {
 	ports    map[string]map[string]*reservation
 	guards   []*reservation // keep other runs away from the ports
 	reaping  sync.WaitGroup
+	doors    map[netip.AddrPort]door
+	detours  detours
+	commands usage
 
 	closing sync.Mutex
 	closed  bool
@@ -43,6 +47,8 @@ func (c *running) Address(node, port string) string {
 	if r == nil {
 		return ""
 	}
+	r.asked.begin()
+	defer r.asked.end()
 	return r.address()
 }
 
@@ -96,6 +102,7 @@ func (c *running) SetCuts(ctx context.Context, cut []cluster.Link) error {
 	if err := c.usable(ctx); err != nil {
 		return err
 	}
+	defer c.detours.fault(&c.detours.cut, len(cut) > 0)
 	return c.network.setCuts(cut)
 }
 

@@ -19,6 +19,7 @@ import (
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/nemesis"
 	"schism/run"
 	"schism/scenario"
 )
@@ -243,6 +244,13 @@ func (h *hunt) judged(n, earlier int, r *checker.Result) {
 			return
 		}
 		h.state.Verdicts[r.Verdict.String()]++
+		for _, w := range r.Worth {
+			if _, proof, found := strings.Cut(w.Seen, nemesis.Bypassed+": "); found && h.state.Bypassed == "" {
+				proof, _, _ = strings.Cut(proof, ". ")
+				h.state.Bypassed = fmt.Sprintf("run %d: %s", n, proof)
+				h.o.Say("! %s", h.state.Doubt())
+			}
+		}
 		if r.Verdict == checker.Unknown {
 			h.state.Undecided = append(h.state.Undecided, n)
 			h.o.Say("run %d is undecided: %s", n, message(r))

@@ -31,6 +31,8 @@ type State struct {
 	Findings []*Finding     `json:"findings"`
 	// Undecided are the runs with the verdict unknown, or without a verdict.
 	Undecided []int `json:"undecided,omitempty"`
+	// Bypassed is the first proof that the nodes go around a fault of links; empty: there is none.
+	Bypassed string `json:"bypassed,omitempty"`
 }
 
 // Finding is one cause of anomalies.

@@ -1,0 +1,51 @@
+package nemesis
+
+import (
+	"context"
+	"time"
+
+	"schism/clock"
+	"schism/cluster"
+)
+
+// Bypassed is part of the proof of a fault of links that the nodes go around.
+const Bypassed = "but the nodes do not use these links"
+
+// onLinks is a strike that acts on links.
+type onLinks interface{ struckLinks() []cluster.Link }
+
+func (c *cutLinks) struckLinks() []cluster.Link    { return c.links }
+func (s *impairLinks) struckLinks() []cluster.Link { return s.links }
+
+// bypass is what the first proof of a fault of links leaves for the second.
+type bypass struct {
+	found bool
+	begun int // operations of the clients
+}
+
+// felt completes the proof of a fault of links. The probes have shown what schism did to the links,
+// but not that the nodes use them.
+func (l *life) felt(ctx context.Context, probes string, atEnd bool) (bites bool, seen string) {
+	strike, links := l.strike.(onLinks)
+	c, proxies := l.n.Env.Cluster.(cluster.Bypassable)
+	if !links || !proxies {
+		return true, probes
+	}
+	if l.bypass.found {
+		return false, "the nodes still go around them"
+	}
+	var lasted time.Duration
+	if clients := l.n.Env.Clients; clients != nil && !atEnd {
+		l.bypass.begun = clients.Begun()
+	} else if clients != nil && clients.Begun() > l.bypass.begun {
+		lasted = clock.Since(ctx, l.active)
+	}
+	l.bypass.found, seen = c.Bypass(strike.struckLinks(), lasted)
+	switch {
+	case l.bypass.found:
+		return false, probes + ", " + Bypassed + ": " + seen + ". Use `runtime: docker`, which has a real network"
+	case seen != "" && !atEnd:
+		return true, probes + "; " + seen
+	}
+	return true, probes
+}
