@@ -14,8 +14,8 @@ import (
 	"schism/workload"
 )
 
-// serveLate speaks just enough of the protocol. It calls asked for a dequeue of y, which it does not
-// answer. It answers each other dequeue with a message of y.
+// serveLate speaks just enough of the protocol. It calls asked for a dequeue of y, which it does
+// not answer. It answers each other dequeue with a message of y.
 func serveLate(conn net.Conn, asked func()) {
 	defer conn.Close()
 	fmt.Fprint(conn, `INFO {"headers":true,"max_payload":1000,"proto":1}`+"\r\n")
