@@ -84,7 +84,7 @@ func (a *assembler) assemble(events []event) (*Import, error) {
 		if !e.process.IsClient() {
 			imported.Nemesis++
 		}
-		if err := a.add(e, int64(i)); err != nil {
+		if err := a.add(e.unfold(a.text), int64(i)); err != nil {
 			var at *positioned
 			if !errors.As(err, &at) {
 				err = &positioned{at: e.at, err: err}

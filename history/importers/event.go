@@ -20,6 +20,29 @@ type event struct {
 	index   int64 // -1: not in the file
 	node    string
 	err     string
+
+	folded, json bool // see fold
+}
+
+// fold frees the steps of a transaction, whose forms are ten times as large as their text. Only the
+// outline of a value is needed until the events are paired.
+func (e event) fold(json bool) event {
+	if (e.f == history.Txn || e.f == "") && e.value.isTransaction() && e.value.items[0].kind == vector {
+		for i := range e.value.items {
+			e.value.items[i].items = nil
+		}
+		e.folded, e.json = true, json
+	}
+	return e
+}
+
+// unfold reads a folded value again.
+func (e event) unfold(text []byte) *event {
+	if e.folded {
+		whole, _ := (&ednReader{text: text, pos: e.value.at, json: e.json}).form(2, e.at) // it was read before
+		e.value = &whole
+	}
+	return &e
 }
 
 // fields are the fields of an event that are read. All others are ignored.
@@ -249,7 +272,7 @@ func (r *ednReader) event() (event, error) {
 	if err != nil {
 		return event{at: from}, err
 	}
-	return e, nil
+	return e.fold(r.json), nil
 }
 
 // enter enters the vector around all events, if there is one. opened is its offset, or -1.

@@ -94,7 +94,7 @@ func readJepsenLog(in io.Reader, m Model) (*Import, error) {
 			if e, reason, err = logged(text[:start+len(line)], start+at[2]); err != nil {
 				return nil, inLine(text, err)
 			}
-			all, foreign = append(all, e), false
+			all, foreign = append(all, e.fold(false)), false
 		case len(bytes.TrimSpace(line)) == 0:
 		case layout != bare && logHead.Match(headOf(line)):
 			endReason(start)
