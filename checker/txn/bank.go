@@ -212,7 +212,7 @@ func (b *bank) contradiction(reads []bankRead) (checker.Anomaly, bool) {
 	a.Message = fmt.Sprintf("Read skew (G-single): %s shows a total of %d, although %s shows %d, and transfers "+
 		"never change the total%s.",
 		showReadWithTime(off.op), off.total, showReadWithTime(other.op), usual,
-		andOthers(len(reads)-count[usual], len(reads), "show another total than most"))
+		andOthers(len(reads)-count[usual], len(reads), fmt.Sprintf("do not show %d", usual)))
 	a.Proof = "no transfer changes the total, so two reads with different totals cannot both show a consistent " +
 		"state." + b.matchingTransfer(off, usual)
 	return a, true
@@ -287,14 +287,18 @@ func (b *bank) matchingTransfer(s bankRead, usual int64) string {
 		}
 		if t, err := history.SplitTransfer(op.Input); err == nil && t.From != t.To &&
 			(t.Amount == difference || t.Amount == -difference) {
-			return fmt.Sprintf(" The difference, %d, is the amount of %s, which ran at the same time.", difference,
-				checker.ShowWrite(op))
+			ran := "ran"
+			if op.Outcome == history.Info { // it may have ended long before
+				ran = "may have run"
+			}
+			return fmt.Sprintf(" The difference, %d, is the amount of %s, which %s at the same time.", difference,
+				checker.ShowWrite(op), ran)
 		}
 	}
 	return ""
 }
 
-// andOthers returns "; 12 of 300 reads show another total", or nothing if there is only one such
+// andOthers returns "; 12 of 300 reads do not show 100", or nothing if there is only one such
 // read.
 func andOthers(n, all int, what string) string {
 	if n < 2 {

@@ -1,9 +1,12 @@
 package txn
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -69,7 +72,7 @@ func balancesOf(amounts []int64) history.Value {
 // from the initial balances.
 func TestBank_AgreesWithBruteForce(t *testing.T) {
 	count := make(map[checker.Verdict]int)
-	histories := checkertest.Rounds(2000)
+	histories := rounds(2000)
 	for seed := range uint64(histories) {
 		r := rand.New(rand.NewPCG(seed, checkertest.Seed()))
 		b := &bankStore{r: r, held: make([]int64, 2+r.IntN(3)), shape: checkertest.RandomShape(r)}
@@ -80,7 +83,7 @@ func TestBank_AgreesWithBruteForce(t *testing.T) {
 			b.fractured, b.lossy = []float64{0, 0.8}[r.IntN(2)], []float64{0.3, 0.5}[r.IntN(2)]
 		}
 		begin := slices.Clone(b.held)
-		h := &history.History{Operations: b.shape.Play(r, b)}
+		h := &history.History{Operations: spread(b.shape.Play(r, b))}
 		if r.IntN(2) == 0 {
 			h.Header.Initial.Keys = make(map[string]history.Value)
 			for i, n := range begin {
@@ -98,15 +101,8 @@ func TestBank_AgreesWithBruteForce(t *testing.T) {
 			t.Fatalf("seed %d: %v, %s\n%s", seed, got.Verdict, got.Message, checkertest.Dump(h.Operations))
 		}
 		for _, a := range got.Anomalies {
-			var alone []history.Operation
-			for _, o := range h.Operations {
-				if slices.Contains(a.Ops, o.Call) || o.F == history.Transfer {
-					alone = append(alone, o)
-				}
-			}
-			if again := (Bank{NegativeBalances: true}).Check(t.Context(), &history.History{Header: h.Header,
-				Operations: alone}); again.Verdict != checker.Invalid || !slices.Contains(a.Ops, a.Focus) {
-				t.Fatalf("seed %d: %+v is no proof\n%s", seed, a, checkertest.Dump(h.Operations))
+			if err := checkBankAnomaly(h, begin, a); err != nil {
+				t.Fatalf("seed %d: %v: %+v\n%s", seed, err, a, checkertest.Dump(h.Operations))
 			}
 		}
 	}
@@ -116,21 +112,67 @@ func TestBank_AgreesWithBruteForce(t *testing.T) {
 	}
 }
 
+var (
+	bankMessage = regexp.MustCompile(`^Read skew \(G-single\): (client .*? s) shows a total of (-?\d+), although ` +
+		`(?:the initial total is|(client .*? s) shows) (-?\d+), and transfers never change (?:it|the total)` +
+		`(?:; (\d+) of (\d+) reads (?:contradict the initial balances|do not show (-?\d+)))?\.$`)
+	bankHint = regexp.MustCompile(`state\.(?: The difference, (-?\d+), is the amount of (.*), which (ran|may have run) ` +
+		`at the same time\.)?$`)
+)
+
+// checkBankAnomaly checks that the reads of a proof contradict each other or the initial balances,
+// and compares the claims of its sentences with the history.
+func checkBankAnomaly(h *history.History, begin []int64, a checker.Anomaly) error {
+	m, hint := bankMessage.FindStringSubmatch(a.Message), bankHint.FindStringSubmatch(a.Proof)
+	if m == nil || hint == nil {
+		return errors.New("a sentence has no known form")
+	}
+	reads := slices.DeleteFunc(slices.Clone(h.Operations),
+		func(o history.Operation) bool { return o.F != history.Read || o.Outcome != history.OK })
+	find := func(name, total string) int {
+		return slices.IndexFunc(reads, func(o history.Operation) bool {
+			return slices.Contains(a.Ops, o.Call) && showReadWithTime(&o) == name && fmt.Sprint(totalOf(o.Output)) == total
+		})
+	}
+	at, usual := find(m[1], m[2]), m[4]
+	if at < 0 || reads[at].Call != a.Focus || m[2] == usual || m[3] != "" && find(m[3], usual) < 0 ||
+		m[3] == "" && (len(h.Header.Initial.Keys) == 0 || usual != fmt.Sprint(totalOf(balancesOf(begin)))) {
+		return errors.New("the proof does not show these two totals")
+	}
+	read, all := reads[at], len(reads)
+	off := len(slices.DeleteFunc(reads, func(o history.Operation) bool { return fmt.Sprint(totalOf(o.Output)) == usual }))
+	if m[5] != "" && (m[5] != fmt.Sprint(off) || m[6] != fmt.Sprint(all) || m[7] != "" && m[7] != usual) {
+		return fmt.Errorf("%d of %d reads are wrong", off, all)
+	}
+	if hint[1] != "" && !slices.ContainsFunc(h.Operations, func(o history.Operation) bool {
+		t, _ := history.SplitTransfer(o.Input)
+		difference, _ := strconv.ParseInt(hint[1], 10, 64)
+		return checker.ShowWrite(&o) == hint[2] && t.Amount == max(difference, -difference) &&
+			fmt.Sprint(totalOf(read.Output)-difference) == usual && o.Call < read.Return &&
+			(o.Return > read.Call || o.Outcome == history.Info && hint[3] != "ran")
+	}) {
+		return errors.New("there is no such transfer")
+	}
+	return nil
+}
+
 func totals(ops []history.Operation) int {
 	all := make(map[int64]bool)
 	for _, o := range ops {
 		if o.F == history.Read && o.Outcome == history.OK {
-			sum := int64(0)
-			for i := range strings.SplitSeq(strings.Trim(string(o.Output), "{}"), ",") {
-				var account string
-				var n int64
-				fmt.Sscanf(strings.ReplaceAll(i, ":", " "), "%q %d", &account, &n)
-				sum += n
-			}
-			all[sum] = true
+			all[totalOf(o.Output)] = true
 		}
 	}
 	return len(all)
+}
+
+func totalOf(balances history.Value) (sum int64) {
+	for account := range strings.SplitSeq(strings.Trim(string(balances), "{}"), ",") {
+		_, amount, _ := strings.Cut(account, ":")
+		n, _ := strconv.ParseInt(amount, 10, 64)
+		sum += n
+	}
+	return sum
 }
 
 // explainsBank reports whether each read shows the initial balances after some of the transfers.
@@ -222,7 +264,8 @@ func TestBank_Clients(t *testing.T) {
 		"0.000 s shows 10, and transfers never change the total."; a.Message != want {
 		t.Errorf("%q\nwant %q", a.Message, want)
 	}
-	want := "The difference, -3, is the amount of client 7's transfer of 3 from a to b, which ran at the same time."
+	want := "The difference, -3, is the amount of client 7's transfer of 3 from a to b, which may have run at the " +
+		"same time."
 	if !strings.HasSuffix(a.Proof, want) {
 		t.Errorf("%q lacks %q", a.Proof, want)
 	}

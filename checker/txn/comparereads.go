@@ -99,11 +99,10 @@ func (r *orderFinder) checkElements(v *parsedRead, k int32, found *keyFindings) 
 	kept := v.elements[:0]
 	for _, s := range v.elements {
 		switch {
+		case s < none:
+			found.add(finding{name: checker.DirtyRead, key: k, focus: v.read, other: none})
 		case at[s]:
 			found.add(finding{name: checker.DuplicateApply, key: k, focus: v.read, other: s})
-			continue
-		case s < none:
-			found.add(finding{name: checker.DirtyRead, key: k, focus: v.read, other: s})
 		case r.mayBeCommitted(r.steps[s].txn):
 			kept = append(kept, s)
 		case r.level.Forbidden(checker.G1a):

@@ -76,7 +76,7 @@ func startWithEarliest(hops []hop) []hop {
 func (c *worstCycles) anomalies(h *history.History, r *record, e evidence) []checker.Anomaly {
 	var all []checker.Anomaly
 	for _, name := range slices.Sorted(maps.Keys(c.first)) {
-		all = append(all, cycleAnomaly(h, r, e, c.first[name], c.groups[name]))
+		all = append(all, cycleAnomaly(h, r, c.level, e, c.first[name], c.groups[name]))
 	}
 	return all
 }

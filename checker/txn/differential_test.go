@@ -7,7 +7,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"schism/checker"
@@ -45,18 +44,40 @@ func txnModels() []txnModel {
 	}}
 }
 
+// rounds returns how many random cases a test tries. One goroutine judges each of them, so the race
+// detector would only make them ten times slower.
+func rounds(usual int) int {
+	if raceDetector {
+		usual /= 8
+	}
+	return checkertest.Rounds(usual)
+}
+
 // statistics describes the random histories of a test.
 type statistics struct {
-	mu                        sync.Mutex
-	histories, unknown        int
-	valid, invalid, undecided map[Isolation]int
-	names                     map[string]int
-	longest                   int
+	histories, unknown int
+	valid, invalid     map[Isolation]int
+	names, forms       map[string]int // of anomalies, and of their clauses
+	longest            int
 }
 
 func newStatistics() *statistics {
-	return &statistics{valid: map[Isolation]int{}, invalid: map[Isolation]int{}, undecided: map[Isolation]int{},
-		names: map[string]int{}}
+	return &statistics{valid: map[Isolation]int{}, invalid: map[Isolation]int{}, names: map[string]int{},
+		forms: map[string]int{}}
+}
+
+// tryRandom calls try n times, or until it fails.
+func tryRandom(t *testing.T, n int, try func(*rand.Rand, *statistics) error) *statistics {
+	t.Helper()
+	t.Parallel()
+	r, c := rand.New(rand.NewPCG(checkertest.Seed(), uint64(n))), newStatistics()
+	for range n {
+		if err := try(r, c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Log(c)
+	return c
 }
 
 func (c *statistics) String() string {
@@ -69,7 +90,10 @@ func (c *statistics) String() string {
 	fmt.Fprintf(&b, "; longest proof: %d transactions", c.longest)
 	for _, l := range Isolations() {
 		i := l.Isolation
-		fmt.Fprintf(&b, "\n%-34s %3d%% valid, %d undecided", i, 100*c.valid[i]/max(1, c.histories), c.undecided[i])
+		fmt.Fprintf(&b, "\n%-34s %d valid, %d invalid", i, c.valid[i], c.invalid[i])
+	}
+	for _, form := range slices.Sorted(maps.Keys(c.forms)) {
+		fmt.Fprintf(&b, "\n%6d %s", c.forms[form], form)
 	}
 	return b.String()
 }
@@ -78,23 +102,7 @@ func (c *statistics) String() string {
 func TestAgreesWithBruteForce(t *testing.T) {
 	for _, k := range txnModels() {
 		t.Run(k.name, func(t *testing.T) {
-			rounds := checkertest.Rounds(800)
-			c := newStatistics()
-			var wg sync.WaitGroup
-			const parts = 4
-			for part := range parts {
-				wg.Go(func() {
-					r := rand.New(rand.NewPCG(checkertest.Seed(), uint64(part)))
-					for range rounds / parts {
-						if err := k.agree(r, c); err != nil {
-							t.Error(err)
-							return
-						}
-					}
-				})
-			}
-			wg.Wait()
-			t.Log(c)
+			c := tryRandom(t, rounds(800), k.agree)
 			valid := 0
 			for _, n := range c.valid {
 				valid += n
@@ -106,7 +114,7 @@ func TestAgreesWithBruteForce(t *testing.T) {
 				t.Errorf("%d%% of the histories have unknown transactions: want half of them", p)
 			}
 			for _, name := range k.names {
-				if c.names[name] == 0 && rounds >= 800 {
+				if c.names[name] == 0 && c.histories >= 800 {
 					t.Errorf("no history shows %s", name)
 				}
 			}
@@ -125,66 +133,68 @@ func FuzzAgreesWithBruteForce(f *testing.F) {
 	})
 }
 
-func (k *txnModel) agree(r *rand.Rand, c *statistics) error {
-	ops := newRandomStore(r, k.list).history()
+// history returns a history of a store, and counts it.
+func (k *txnModel) history(p *randomStore, c *statistics) []history.Operation {
+	ops := p.history()
 	if k.recurs {
-		recur(r, ops)
+		recur(p.Rand, ops)
 	}
-	c.mu.Lock()
 	c.histories++
 	if slices.ContainsFunc(ops, func(o history.Operation) bool { return o.Outcome == history.Info }) {
 		c.unknown++
 	}
-	c.mu.Unlock()
+	return ops
+}
+
+func (k *txnModel) agree(r *rand.Rand, c *statistics) error {
+	ops := k.history(newRandomStore(r, k.list), c)
 	for _, l := range Isolations() {
 		if l.causal() {
 			continue // TestCausalConsistency judges shorter histories, because its reference checker is slow
 		}
-		if err := k.agreeAt(ops, l.Isolation, c); err != nil {
-			return fmt.Errorf("%s %s: %w\n%s", k.name, l.Isolation, err, dump(ops))
+		if err := k.agreeAt(ops, l, c); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func (k *txnModel) agreeAt(ops []history.Operation, i Isolation, c *statistics) error {
+func (k *txnModel) agreeAt(ops []history.Operation, l Level, c *statistics) error {
+	check, err := k.judge(ops, l, c)
+	if want := k.reference(ops, l.Isolation); err == nil && want != (check.Verdict == checker.Valid) {
+		err = fmt.Errorf("the reference checker says valid: %v, the check %v: %s %+v", want, check.Verdict, check.Message,
+			check.Anomalies)
+	}
+	if err == nil && !k.list {
+		err = k.checkInitialValues(ops, l.Isolation, check.Verdict)
+	}
+	if err != nil {
+		return fmt.Errorf("%s %s: %w\n%s", k.name, l.Isolation, err, dump(ops))
+	}
+	return nil
+}
+
+// judge runs the check. It must decide the history, and prove each anomaly.
+func (k *txnModel) judge(ops []history.Operation, l Level, c *statistics) (checker.Check, error) {
 	h := &history.History{Operations: ops}
 	if len(ops)%2 == 0 { // names depend on this, and verdicts do not
 		h.FinalLooks = &history.Looks{}
 	}
-	check := k.checker(i).Check(context.Background(), h)
-	want := k.reference(ops, i)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch check.Verdict {
-	case checker.Valid:
-		c.valid[i]++
-	case checker.Invalid:
-		c.invalid[i]++
+	check := k.checker(l.Isolation).Check(context.Background(), h)
+	switch {
+	case check.Verdict == checker.Valid && len(check.Anomalies) == 0:
+		c.valid[l.Isolation]++
+	case check.Verdict == checker.Invalid && len(check.Anomalies) > 0:
+		c.invalid[l.Isolation]++
 	default:
-		c.undecided[i]++
-		return fmt.Errorf("undecided: %s", check.Message)
-	}
-	if !k.list {
-		if err := k.checkInitialValues(ops, i, check.Verdict); err != nil {
-			return err
-		}
-	}
-	if (check.Verdict == checker.Valid) != want {
-		return fmt.Errorf("the reference checker says valid: %v, the check %v: %s %+v", want, check.Verdict, check.Message,
-			check.Anomalies)
-	}
-	if (check.Verdict == checker.Valid) != (len(check.Anomalies) == 0) {
-		return fmt.Errorf("%v, and the findings are %+v", check.Verdict, check.Anomalies)
+		return check, fmt.Errorf("%v: %s %+v", check.Verdict, check.Message, check.Anomalies)
 	}
 	for _, a := range check.Anomalies {
-		c.names[a.Name]++
-		c.longest = max(c.longest, len(a.Ops))
-		if err := k.checkProof(ops, i, a); err != nil {
-			return fmt.Errorf("%s, proved by %v: %w: %s", a.Name, a.Ops, err, a.Message)
+		if err := k.checkAnomaly(ops, l, a, c); err != nil {
+			return check, err
 		}
 	}
-	return nil
+	return check, nil
 }
 
 // checkInitialValues judges the same history with other initial values of the registers: 0, which
@@ -207,35 +217,6 @@ func (k *txnModel) checkInitialValues(ops []history.Operation, i Isolation, want
 		!fits || got.Verdict == checker.Invalid && fits {
 		return fmt.Errorf("the reference checker says valid: %v, the check %v if the registers start at 1: %s", fits,
 			got.Verdict, got.Message)
-	}
-	return nil
-}
-
-// checkProof checks that the operations of an anomaly prove it: they must break the level whatever
-// the other transactions did. Only the requests of the others are known.
-func (k *txnModel) checkProof(ops []history.Operation, i Isolation, a checker.Anomaly) error {
-	var reduced []history.Operation
-	named := 0
-	for at, o := range ops {
-		switch {
-		case slices.Contains(a.Ops, o.Call):
-			named++
-		case o.Outcome == history.Fail:
-			continue
-		default:
-			o.Outcome, o.Output, o.Process = history.Info, nil, history.Process(1000+at)
-		}
-		reduced = append(reduced, o)
-	}
-	switch {
-	case named != len(a.Ops) || !slices.Contains(a.Ops, a.Focus):
-		return fmt.Errorf("it names missing operations, or the focus %d is not among them", a.Focus)
-	case !slices.Contains(checker.AnomalyNames(), a.Name) || !i.Level().Forbidden(a.Name):
-		return fmt.Errorf("the level does not forbid it")
-	case strings.Contains(a.Message, "%!") || strings.Contains(a.Proof, "%!"):
-		return fmt.Errorf("words are missing")
-	case k.reference(reduced, i):
-		return fmt.Errorf("it proves nothing")
 	}
 	return nil
 }

@@ -41,6 +41,15 @@ func (r *record) timeLinks(from, to int32) []link {
 	return all
 }
 
+// precedes reports whether the level's order puts a before b.
+func (r *record) precedes(l Level, a, b int32) bool {
+	x, y := &r.ops[a], &r.ops[b]
+	if x.Outcome != history.OK || x.Return >= y.Call {
+		return false
+	}
+	return l.Order == RealTime || l.Order == SessionOrder && x.Process == y.Process
+}
+
 // precedesOwnWrites reports whether a read comes before all writes of its own transaction to the
 // key.
 func (r *record) precedesOwnWrites(s int32) bool {
@@ -116,8 +125,7 @@ func (ls *lists) shortestReader(s, place int32) int32 {
 
 func (ls *lists) commitWitness(t int32) []int32 {
 	for s := ls.firstStep[t]; s < ls.firstStep[t+1] && !ls.ok(t); s++ {
-		if l := &ls.keys[ls.steps[s].key]; ls.steps[s].action != reads && ls.place[s] != unseen && !l.contradictory &&
-			l.undecided == "" {
+		if l := &ls.keys[ls.steps[s].key]; ls.steps[s].action != reads && ls.place[s] != unseen && len(l.order) > 0 {
 			return []int32{ls.shortestReader(s, none)}
 		}
 	}

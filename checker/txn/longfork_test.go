@@ -131,7 +131,7 @@ func inOneOrder(ops []history.Operation) bool {
 // history. The operations of each anomaly are invalid by themselves.
 func TestLongFork_AgreesWithBruteForce(t *testing.T) {
 	count, names, longest := make(map[string]int), make(map[string]int), 0
-	histories := checkertest.Rounds(8000)
+	histories, registers := rounds(8000), txnModels()[1]
 	for seed := range uint64(histories) {
 		r := rand.New(rand.NewPCG(seed, checkertest.Seed()))
 		s := &forkStore{r: r, shape: checkertest.RandomShape(r), keys: 3 + r.IntN(2), stale: []float64{0, 0.9, 0.9,
@@ -140,7 +140,7 @@ func TestLongFork_AgreesWithBruteForce(t *testing.T) {
 		if r.IntN(4) == 0 {
 			s.repeat = 0.3
 		}
-		ops := s.shape.Play(r, s)
+		ops := spread(s.shape.Play(r, s))
 		h := &history.History{Operations: ops}
 		got := longForkChecker.Check(t.Context(), h)
 		want := inOneOrder(ops)
@@ -167,6 +167,9 @@ func TestLongFork_AgreesWithBruteForce(t *testing.T) {
 				longForkChecker.Check(t.Context(), &history.History{Operations: alone}).Verdict != checker.Invalid {
 				t.Fatalf("seed %d: %+v is no proof\n%s", seed, a, checkertest.Dump(ops))
 			}
+			if err := registers.checkAnomaly(ops, SnapshotIsolation.Level(), a, newStatistics()); err != nil {
+				t.Fatalf("seed %d: %v\n%s", seed, err, checkertest.Dump(ops))
+			}
 		}
 		checkPrefixes(t, seed, ops, got.Verdict)
 		if other := longForkChecker.Check(t.Context(), checkertest.StartAt(h, "0")); other.Verdict != got.Verdict ||
@@ -184,7 +187,7 @@ func TestLongFork_AgreesWithBruteForce(t *testing.T) {
 	if n := count[fmt.Sprintf("%v, once true, in order false", checker.Invalid)]; n < histories/4 || n > histories/2 {
 		t.Errorf("%d of %d histories are invalid, of registers that are written once", n, histories)
 	}
-	if longest < 6 && !testing.Short() {
+	if longest < 6 && histories >= 8000 {
 		t.Error("no cycle has more than two readers")
 	}
 }

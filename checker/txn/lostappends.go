@@ -3,6 +3,7 @@ package txn
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"schism/checker"
 	"schism/history"
@@ -28,8 +29,12 @@ func (r *orderFinder) findLoss(k int32) *finding {
 		return nil
 	}
 	lastRead, lastShown := make(map[history.Process]int32), make(map[history.Process]int32)
-	for _, s := range r.read {
-		lastRead[r.client(s)] = s
+	longestSince, longest := make(map[int32]int32), int32(0) // by last read: the longest list from then on
+	for _, s := range slices.Backward(r.read) {
+		longest = max(longest, r.place[s])
+		if _, known := lastRead[r.client(s)]; !known {
+			lastRead[r.client(s)], longestSince[s] = s, longest
+		}
 	}
 	for _, s := range r.keys[k].order {
 		if last, known := lastShown[r.client(s)]; !known || r.steps[last].txn < r.steps[s].txn {
@@ -50,7 +55,7 @@ func (r *orderFinder) findLoss(k int32) *finding {
 			if first == nil {
 				read = r.shortestShowing(after)
 			}
-		case wasRead && (r.place[s] == unseen || r.place[s] >= r.place[read]) && r.endsWith(read, op.Return, over):
+		case wasRead && (r.place[s] == unseen || r.place[s] >= longestSince[read]) && r.endsWith(read, op.Return, over):
 			after = none
 		default:
 			continue
@@ -170,7 +175,11 @@ func (l *listReporter) describeLoss(f finding) (others []int32, message, proof s
 	if l.ok(writer) {
 		message += " and was acknowledged at " + checker.ShowTime(l.ops[writer].ReturnTime)
 	}
-	proof = "a read shows every append that was acknowledged before it began"
+	acknowledged := "acknowledged"
+	if l.level.Order == SessionOrder {
+		acknowledged += " to the same client"
+	}
+	proof = "a read shows every append that was " + acknowledged + " before it began"
 	if witness != none {
 		others = append(others, l.steps[witness].txn)
 		seen := l.op(witness)
@@ -182,7 +191,7 @@ func (l *listReporter) describeLoss(f finding) (others []int32, message, proof s
 		others = append(others, l.steps[after].txn)
 		message += fmt.Sprintf(", although it had gone on to %s", l.show(after))
 		if witness == none {
-			proof = "a list that shows an element shows every append that was acknowledged before that one began"
+			proof = "a list that shows an element shows every append that was " + acknowledged + " before that one began"
 		}
 	}
 	message += ", and no later read showed it"

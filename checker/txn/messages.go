@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 
@@ -63,8 +64,10 @@ func (l *listReporter) writersOf(differing [2]int32) (txns []int32) {
 }
 
 func (l *listReporter) describeDirtyRead(f finding) (message, proof string) {
-	return fmt.Sprintf("%s, with an element in it that no transaction ever asked to append", l.describeRead(f.focus)),
-		"a list contains only what transactions appended to it"
+	all := l.shown(f.focus)
+	at := slices.IndexFunc(all, func(v []byte) bool { return len(l.writersOfValue(f.key, v)) == 0 })
+	return fmt.Sprintf("%s, with %s in it, which no transaction ever asked to append to %s", l.describeRead(f.focus),
+		checker.ShowValue(all[at]), l.keyOf(f.focus)), "a list contains only what transactions appended to it"
 }
 
 // describePair describes a read that contradicts another step.
@@ -79,25 +82,33 @@ func (l *listReporter) describePair(f finding) (message, proof string) {
 		return fmt.Sprintf("%s, with %s in it, although %s appended it and was aborted", saw, l.show(f.other), writer),
 			"the writes of an aborted transaction must never be visible"
 	case checker.G1b:
-		last := l.lastAppend(f.other)
-		return fmt.Sprintf("%s, which ends with %s, although %s appended %s after that", saw, l.show(f.other), writer,
-				l.show(last)),
+		return fmt.Sprintf("%s, with %s in it but not %s, although %s appended both", saw, l.show(f.other),
+				l.show(l.lastAppend(f.other)), writer),
 			"all appends of a transaction become visible at once"
 	case checker.LostUpdate:
-		return fmt.Sprintf("%s, %s read the same, and both then appended to it", saw, writer),
+		same := "the same"
+		if !slices.EqualFunc(l.shown(f.focus), l.shown(f.other), bytes.Equal) {
+			same += " apart from invalid elements"
+		}
+		return fmt.Sprintf("%s, %s read %s, and both then appended to it", saw, writer, same),
 			"if two transactions replace the same version, one of them ignores the other"
 	}
 	if f.detail == ownWritesReordered {
 		return fmt.Sprintf("%s, with %s in it, but not after the earlier appends of %s: %s", saw, l.show(f.other), writer,
-				l.describeTxn(other)),
+				l.describeTxn(other, l.describeStep)),
 			"the appends of a transaction to a list keep their order"
 	}
 	differ := ""
-	if a, b := f.differing[0], f.differing[1]; a > none && b > none {
+	if a, b := f.differing[0], f.differing[1]; l.indexIn(f.focus, a) == l.indexIn(f.other, b) {
 		differ = fmt.Sprintf(", because one has %s where the other has %s", l.show(a), l.show(b))
 	}
 	return fmt.Sprintf("%s, although %s: neither list is a prefix of the other%s", saw, l.describeRead(f.other), differ),
 		"a list only grows at its end, so of two reads the shorter one must be a prefix of the longer one"
+}
+
+// indexIn returns where a read shows an append. Elements that do not count in the order count here.
+func (l *listReporter) indexIn(read, s int32) int {
+	return slices.IndexFunc(l.shown(read), func(v []byte) bool { return bytes.Equal(v, l.value(s)) })
 }
 
 func (l *listReporter) lastAppend(s int32) int32 {
@@ -112,25 +123,25 @@ func (l *listReporter) lastAppend(s int32) int32 {
 
 // describeInternal describes how a transaction contradicts itself.
 func (l *listReporter) describeInternal(f finding) (others []int32, message, proof string) {
-	saw := l.describeRead(f.focus)
+	saw, steps := l.describeRead(f.focus), l.describeTxn(l.steps[f.focus].txn, l.describeStep)
 	switch f.detail {
 	case ownWriteMissing:
-		return nil, saw + ", without all of its own earlier appends: " + l.describeTxn(l.steps[f.focus].txn),
-			"a transaction sees its own writes"
+		return nil, saw + ", without one of its own earlier appends: " + steps, "a transaction sees its own writes"
 	case ownWriteTooEarly:
-		return nil, saw + ", with an element that it appended only later: " + l.describeTxn(l.steps[f.focus].txn),
+		return nil, saw + ", with an element that it appended only later: " + steps,
 			"a transaction does not see its own later writes"
 	case ownWriteNotLast:
 		over := l.steps[l.keys[f.key].order[l.place[f.focus]-1]].txn
 		return []int32{over}, fmt.Sprintf("%s, with an append of %s after its own", saw, l.nameTxn(over)),
 			"until a transaction ends, no other one may write to a key that it has written"
 	}
-	return nil, fmt.Sprintf("%s, although it had %s before and appended nothing else in between", saw, l.did(f.other)),
-		"what a transaction read does not change until it ends"
+	between := l.steps[l.keys[f.key].order[min(l.place[f.focus], l.place[f.other])]].txn
+	return []int32{between}, fmt.Sprintf("%s, although it had %s before, and its own appends do not explain the "+
+		"difference", saw, l.did(f.other)), "what a transaction read does not change until it ends"
 }
 
 // cycleAnomaly describes a cycle. groups is the number of groups of transactions with such a cycle.
-func cycleAnomaly(h *history.History, r *record, e evidence, c cycle, groups int) checker.Anomaly {
+func cycleAnomaly(h *history.History, r *record, level Level, e evidence, c cycle, groups int) checker.Anomaly {
 	links := explain(e, c.hops)
 	var members, others []int32
 	latest, key := c.hops[0].from, int32(none)
@@ -145,7 +156,7 @@ func cycleAnomaly(h *history.History, r *record, e evidence, c cycle, groups int
 		if i > 0 {
 			text += "; "
 		}
-		text += n.link(l)
+		text += n.link(level, l)
 		witnesses := e.witnesses(l)
 		others = append(others, witnesses...)
 		if l.a != none {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/history"
@@ -13,7 +14,7 @@ import (
 // judge returns the name of an anomaly that certainly breaks the level, or nothing.
 type judge func(context.Context, *history.History, Isolation) string
 
-// mostDescribed limits the message about a long proof to its last transactions.
+// mostDescribed limits the message about a long proof to its first and last transactions.
 const mostDescribed = 12
 
 // prove finds a few transactions that break the level by themselves. It starts with those that a
@@ -24,41 +25,49 @@ func (r *record) prove(
 	txns := r.shrink(ctx, why.txns, func(txns []int32) bool {
 		some, cancel := partOfTime(ctx, 8)
 		defer cancel()
-		return violation(some, r.subhistory(h, txns), l.Isolation) != ""
+		return violation(some, r.subhistory(txns), l.Isolation) != ""
 	})
-	if txns == nil {
+	if len(txns) == 0 {
 		return nil, fmt.Sprintf("schism found neither an order of the transactions that satisfies %s nor a proof that "+
 			"there is none.", l.Isolation)
 	}
-	name := ""
+	weakest := l.Isolation
 	if l.Forbidden(checker.GSingle) { // the weaker level may have a better name
-		name = violation(ctx, r.subhistory(h, txns), l.withSnapshots())
+		weakest = l.withSnapshots()
 	}
-	name = cmp.Or(name, why.name)
-	a := newAnomaly(h, name, "", slices.Max(txns), txns...)
-	more := len(txns) - mostDescribed
-	if more > 0 {
-		txns = txns[more:]
+	name := cmp.Or(violation(ctx, r.subhistory(txns), weakest), why.name)
+	steps, focus := r.excerpt(txns), slices.Max(txns)
+	for _, s := range steps {
+		if r.steps[s].action == reads {
+			focus = r.steps[s].txn
+		}
 	}
-	n := r.names(txns)
-	a.Message = checker.KindOf(name).Title + ": "
-	for i, t := range txns {
-		a.Message += []string{"", "; "}[min(i, 1)] + n.short[t] + " " + r.sharedSteps(txns, t)
-	}
-	a.Message += ". " + n.legend() + "."
-	if more > 0 {
-		a.Message += fmt.Sprintf(" The proof also needs %s before these.", checker.ShowCount(more, "transaction"))
-	}
-	a.Proof = "no order of the transactions explains what these saw, whatever the others did."
+	a := newAnomaly(h, name, "", focus, txns...)
+	a.Message, a.Proof = checker.KindOf(name).Title+": "+r.describeProof(txns, steps), noOrder(l)
 	return []checker.Anomaly{a}, ""
 }
 
-// shrink removes transactions as long as the others are invalid. If the given transactions are not
-// invalid by themselves, it first adds those that used the same keys, because a dependency may rest
-// on what others saw. It returns nil if even all together are not invalid. If the time is over, it
-// returns the transactions that are left.
+// noOrder says why the transactions of a proof break a level.
+func noOrder(l Level) string {
+	kept := ""
+	switch {
+	case l.causal():
+		return "a transaction sees all that it depends on: the earlier ones of its client, those whose writes it read, " +
+			"and what these saw. No order of the writes then explains these reads, whatever the others did."
+	case l.Order == SessionOrder:
+		kept = " that keeps the order of each client"
+	case l.Order == RealTime:
+		kept = " that keeps real time"
+	}
+	return "no order of the transactions" + kept + " explains what these saw, whatever the others did."
+}
+
+// shrink removes transactions as long as the others are invalid. It first adds the writers of what
+// the given transactions read. If they are not invalid then, it adds those that used the same keys,
+// because a dependency may rest on what others saw. It returns nil if even all together are not
+// invalid. If the time is over, it returns the transactions that are left.
 func (r *record) shrink(ctx context.Context, txns []int32, invalid func([]int32) bool) []int32 {
-	txns = slices.DeleteFunc(slices.Clone(txns), func(t int32) bool { return !r.ok(t) })
+	txns = r.withWriters(txns)
 	for !invalid(txns) {
 		n := len(txns)
 		if txns = r.withNeighbors(txns); len(txns) == n || ctx.Err() != nil {
@@ -78,70 +87,68 @@ func (r *record) shrink(ctx context.Context, txns []int32, invalid func([]int32)
 	return txns
 }
 
-// withNeighbors adds all acknowledged transactions that used the same keys.
-func (r *record) withNeighbors(txns []int32) (all []int32) {
-	keys, met := make(map[int32]bool), make(map[int32]bool)
+// withWriters adds the writer of each version that the transactions read. The result is sorted.
+func (r *record) withWriters(txns []int32) []int32 {
+	all := slices.Clone(txns)
+	for _, t := range txns {
+		for s := r.firstStep[t]; s < r.firstStep[t+1]; s++ {
+			if r.steps[s].action == reads {
+				all = append(all, r.writerOfVersion(s)...)
+			}
+		}
+	}
+	return r.unlessFailed(all)
+}
+
+// withNeighbors adds all transactions that used the same keys. The result is sorted.
+func (r *record) withNeighbors(txns []int32) []int32 {
+	all, keys := slices.Clone(txns), make(map[int32]bool)
 	for _, t := range txns {
 		for s := r.firstStep[t]; s < r.firstStep[t+1]; s++ {
 			if k := r.steps[s].key; !keys[k] {
 				keys[k] = true
 				for _, o := range r.stepsOn(k) {
-					met[r.steps[o].txn] = r.ok(r.steps[o].txn)
+					all = append(all, r.steps[o].txn)
 				}
 			}
 		}
 	}
-	for t, ok := range met {
-		if ok {
-			all = append(all, t)
-		}
-	}
-	slices.Sort(all)
-	return all
+	return r.unlessFailed(all)
 }
 
-// subhistory returns a history in which only the given transactions have answers. They must be
-// sorted. The others keep their requests, but their outcome is unknown. They are left out if they
-// write nothing that the given transactions read.
-func (r *record) subhistory(h *history.History, txns []int32) *history.History {
-	with, keys := slices.Clone(txns), make(map[int32]bool)
+// unlessFailed turns transactions into a sorted set of those that may have taken effect.
+func (r *record) unlessFailed(txns []int32) []int32 {
+	slices.Sort(txns)
+	return slices.DeleteFunc(slices.Compact(txns), r.failed)
+}
+
+// describeProof says what each transaction did. If it shares keys with others, only these count.
+func (r *record) describeProof(txns, steps []int32) string {
+	first, shared := make(map[int32]int32), make(map[int32]bool) // by key
+	for _, s := range steps {
+		if t, used := first[r.steps[s].key]; !used {
+			first[r.steps[s].key] = r.steps[s].txn
+		} else if t != r.steps[s].txn {
+			shared[r.steps[s].key] = true
+		}
+	}
+	more := ""
+	if n := len(txns) - mostDescribed; n > 0 {
+		const half = mostDescribed / 2
+		txns = slices.Concat(txns[:half], txns[half+n:])
+		more = fmt.Sprintf(" The proof also needs %s between T%d and T%d.", checker.ShowCount(n, "transaction"),
+			half, half+1)
+	}
+	n := r.names(txns)
+	var parts []string
 	for _, t := range txns {
-		for s := r.firstStep[t]; s < r.firstStep[t+1]; s++ {
-			k := r.steps[s].key
-			if r.steps[s].action != reads || keys[k] {
-				continue
-			}
-			keys[k] = true
-			for _, w := range r.stepsOn(k) {
-				if r.steps[w].action != reads && r.op(w).Outcome != history.Fail {
-					with = append(with, r.steps[w].txn)
-				}
+		var words []string
+		for _, s := range steps {
+			if r.steps[s].txn == t && shared[r.steps[s].key] {
+				words = append(words, r.did(s))
 			}
 		}
+		parts = append(parts, n.short[t]+" "+cmp.Or(checker.ShowList(words), r.describeTxn(t, r.did)))
 	}
-	slices.Sort(with)
-	some := *h
-	some.Operations = nil
-	for _, t := range slices.Compact(with) {
-		o := r.ops[t]
-		if _, given := slices.BinarySearch(txns, t); !given {
-			o.Outcome, o.Output, o.Process = history.Info, nil, history.Process(-1-t)
-		}
-		some.Operations = append(some.Operations, o)
-	}
-	return &some
-}
-
-// sharedSteps describes the steps of a transaction on keys that another of the given transactions
-// used too.
-func (r *record) sharedSteps(txns []int32, t int32) string {
-	var words []string
-	for s := r.firstStep[t]; s < r.firstStep[t+1]; s++ {
-		if slices.ContainsFunc(r.stepsOn(r.steps[s].key), func(o int32) bool {
-			return r.steps[o].txn != t && slices.Contains(txns, r.steps[o].txn)
-		}) {
-			words = append(words, r.did(s))
-		}
-	}
-	return checker.ShowList(words)
+	return strings.Join(parts, "; ") + ". " + n.legend() + "." + more
 }

@@ -42,7 +42,7 @@ type randomStore struct {
 	versions []map[string][]string // the state after each commit
 	value    int
 	index    int64
-	replicas map[history.Process]uint // the transactions that a replica has, as a set of indexes of versions
+	replicas map[int]uint // by client: the transactions that its replica has, as a set of indexes of versions
 }
 
 type running struct {
@@ -117,7 +117,10 @@ func (p *randomStore) ask(client int) *running {
 func (p *randomStore) history() []history.Operation {
 	var all []history.Operation
 	open := make([]*running, p.clients)
-	process := p.clients
+	process := make([]int, p.clients) // by client
+	for c := range process {
+		process[c] = c
+	}
 	tick := func() (int64, time.Duration) {
 		p.index++
 		return p.index - 1, time.Duration(p.index) * time.Millisecond
@@ -126,7 +129,7 @@ func (p *randomStore) history() []history.Operation {
 		c := p.IntN(p.clients)
 		switch t := open[c]; {
 		case t == nil && begun < p.txns:
-			t = p.ask(c)
+			t = p.ask(process[c])
 			t.Call, t.CallTime = tick()
 			t.Input = p.text(t.steps, false)
 			open[c] = t
@@ -137,12 +140,10 @@ func (p *randomStore) history() []history.Operation {
 		default:
 			t.Return, t.ReturnTime = tick()
 			t.Outcome = t.outcome
-			t.Process = history.Process(c)
 			if t.outcome == history.OK {
 				t.Output = p.text(t.steps, true)
-			} else if t.outcome == history.Info {
-				t.Process = history.Process(process)
-				process++
+			} else if t.outcome == history.Info && p.IntN(4) > 0 { // in some histories a client goes on
+				process[c] += p.clients
 			}
 			all = append(all, t.Operation)
 			open[c] = nil
@@ -151,6 +152,8 @@ func (p *randomStore) history() []history.Operation {
 	slices.SortFunc(all, func(a, b history.Operation) int { return int(a.Call - b.Call) })
 	return all
 }
+
+func (p *randomStore) client(t *running) int { return int(t.Process) % p.clients }
 
 // advance executes the next step of a transaction, or ends it.
 func (p *randomStore) advance(t *running) {
@@ -175,8 +178,8 @@ func (p *randomStore) begin(t *running) {
 	}
 	t.view = copied(p.versions[t.base])
 	if p.engine == replicated {
-		if t.seen = p.replicas[t.Process]; p.IntN(2) == 0 {
-			t.seen |= p.replicas[history.Process(p.IntN(p.clients))]
+		if t.seen = p.replicas[p.client(t)]; p.IntN(2) == 0 {
+			t.seen |= p.replicas[p.IntN(p.clients)]
 		}
 		t.view = p.replica(t.seen)
 	}
@@ -278,9 +281,9 @@ func (p *randomStore) end(t *running) {
 		}
 		p.versions = append(p.versions, held)
 		if p.replicas == nil {
-			p.replicas = make(map[history.Process]uint)
+			p.replicas = make(map[int]uint)
 		}
-		p.replicas[t.Process] |= t.seen | 1<<(len(p.versions)-1)
+		p.replicas[p.client(t)] |= t.seen | 1<<(len(p.versions)-1)
 	}
 }
 

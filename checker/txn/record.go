@@ -32,6 +32,8 @@ type record struct {
 	byKey []int32
 	start []int32
 
+	writersByValue map[int32]map[string][]int32 // by key; see writersOfValue
+
 	initial     history.Initial
 	ended       bool   // the history ends with reads of all keys
 	writeAction action // what the steps do that are no reads
@@ -49,6 +51,8 @@ func (r *record) value(s int32) history.Value {
 func (r *record) op(s int32) *history.Operation { return &r.ops[r.steps[s].txn] }
 
 func (r *record) ok(t int32) bool { return r.ops[t].Outcome == history.OK }
+
+func (r *record) failed(t int32) bool { return r.ops[t].Outcome == history.Fail }
 
 func (r *record) stepsOn(k int32) []int32 { return r.byKey[r.start[k]:r.start[k+1]] }
 
@@ -84,7 +88,7 @@ func newRecord(ctx context.Context, h *history.History, l checker.Limits, writes
 	r := &record{ops: h.Operations, texts: make([]history.Value, len(h.Operations)), initial: h.Header.Initial,
 		ended:       h.FinalLooks != nil || len(h.FinalReads) > 0,
 		writeAction: writes, jobs: cmp.Or(max(l.Jobs, 0), runtime.GOMAXPROCS(0)),
-		memory: cmp.Or(l.Memory, defaultMemory)}
+		memory: cmp.Or(l.Memory, defaultMemory), writersByValue: make(map[int32]map[string][]int32)}
 	spans := r.spans(len(r.ops), 1024)
 	portions := make([]portion, len(spans))
 	r.eachSpan(spans, func(s span) { portions[s.number] = r.readPortion(ctx, s, writes) })

@@ -9,14 +9,14 @@ import (
 	"schism/history"
 )
 
-var written = regexp.MustCompile(`,[0-9]+\]`)
+var numbers = regexp.MustCompile(`,[0-9]+\]`)
 
 // recur changes the values of registers so that only a few different ones are left.
 func recur(r *rand.Rand, ops []history.Operation) {
 	most := 2 + r.IntN(4)
 	for i := range ops {
 		for _, text := range []*history.Value{&ops[i].Input, &ops[i].Output} {
-			*text = written.ReplaceAllFunc(*text, func(v []byte) []byte {
+			*text = numbers.ReplaceAllFunc(*text, func(v []byte) []byte {
 				n, _ := strconv.Atoi(string(v[1 : len(v)-1]))
 				return []byte("," + strconv.Itoa(1+n%most) + "]")
 			})

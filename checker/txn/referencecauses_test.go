@@ -3,43 +3,24 @@ package txn
 import (
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"testing"
 
 	"schism/checker"
-	"schism/checker/checkertest"
 )
 
 // TestCausalConsistency_AgreesWithBruteForce judges histories of replicas, and wrong ones.
 func TestCausalConsistency_AgreesWithBruteForce(t *testing.T) {
 	for _, k := range txnModels() {
 		t.Run(k.name, func(t *testing.T) {
-			rounds := checkertest.Rounds(2000)
-			c := newStatistics()
-			var wg sync.WaitGroup
-			for part := range 4 {
-				wg.Go(func() {
-					r := rand.New(rand.NewPCG(checkertest.Seed(), uint64(part)))
-					for range rounds / 4 {
-						p := newRandomStore(r, k.list)
-						if p.txns = 4 + r.IntN(2); r.IntN(2) == 0 {
-							p.engine = replicated
-						}
-						ops := p.history()
-						if k.recurs {
-							recur(r, ops)
-						}
-						if err := k.agreeAt(ops, CausalConsistency, c); err != nil {
-							t.Errorf("%v\n%s", err, dump(ops))
-							return
-						}
-					}
-				})
-			}
-			wg.Wait()
+			c := tryRandom(t, rounds(2000), func(r *rand.Rand, c *statistics) error {
+				p := newRandomStore(r, k.list)
+				if p.txns = 4 + r.IntN(2); r.IntN(2) == 0 {
+					p.engine = replicated
+				}
+				return k.agreeAt(k.history(p, c), CausalConsistency.Level(), c)
+			})
 			valid, invalid := c.valid[CausalConsistency], c.invalid[CausalConsistency]
-			t.Logf("%d valid, %d invalid: %v", valid, invalid, c.names)
-			if min(valid, invalid) < rounds/5 || c.names[checker.MissingCause] == 0 {
+			if min(valid, invalid) < c.histories/5 || c.names[checker.MissingCause] == 0 {
 				t.Error("the histories are one-sided")
 			}
 		})

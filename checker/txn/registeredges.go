@@ -117,14 +117,14 @@ func (f *registerEdges) addUpdates(k int32) {
 	var found keyFindings
 	for _, s := range f.externalReads {
 		t, v := f.steps[s].txn, f.version(s)
-		if !f.isWriter(t) {
+		if !f.isWriter(t) || v != none && f.intermediate[f.source[s]] { // such a value is no version
 			continue
 		}
 		other, known := f.successor[v]
 		if !known {
 			f.successor[v] = t
 		} else if other != t && len(found) == 0 {
-			found.add(finding{name: checker.LostUpdate, key: k, focus: s, other: f.findRead(other, v)})
+			found.add(finding{name: checker.LostUpdate, key: k, focus: s, other: f.findRead(other, f.source[s])})
 		}
 	}
 	for _, one := range found {
@@ -147,9 +147,9 @@ func (f *registerEdges) isWriter(t int32) bool {
 	return is
 }
 
-// findRead returns the read by which a transaction saw a version.
-func (f *registerEdges) findRead(t, v int32) int32 {
-	at := slices.IndexFunc(f.externalReads, func(s int32) bool { return f.steps[s].txn == t && f.version(s) == v })
+// findRead returns the read by which a transaction saw a write.
+func (f *registerEdges) findRead(t, source int32) int32 {
+	at := slices.IndexFunc(f.externalReads, func(s int32) bool { return f.steps[s].txn == t && f.source[s] == source })
 	return f.externalReads[at]
 }
 

@@ -1,6 +1,6 @@
 package txn
 
-import "schism/history"
+import "schism/checker"
 
 func (rs *registers) links(from, to int32) []link {
 	all := rs.timeLinks(from, to)
@@ -24,17 +24,18 @@ func (rs *registers) link(a, b int32) (k kind, by int32, is bool) {
 	readsA, readsB := rs.steps[a].action == reads, rs.steps[b].action == reads
 	switch {
 	case readsA && !rs.isExternal(a) || readsB && !rs.isExternal(b):
+	case readsB && !readsA:
+		return wr, none, rs.source[b] == a
+	case !rs.level.Forbidden(checker.GSingle): // at weaker levels, reads do not show the order of the writes
 	case !readsA && !readsB:
 		by, is = rs.wroteBefore(a, from, to)
 		return ww, by, is
-	case readsB && !readsA:
-		return wr, none, rs.version(b) == from
 	case readsA && !readsB:
 		v := rs.version(a)
 		if v == none || rs.sawVersion(to, b, v) || rs.sawWriteOf(to, v) {
 			return rw, none, true
 		}
-		return rw, v, rs.precedes(v, to)
+		return rw, v, rs.precedes(rs.level, v, to)
 	}
 	return 0, none, false
 }
@@ -51,7 +52,7 @@ func (rs *registers) wroteBefore(a, from, to int32) (by int32, is bool) {
 		switch t, v := rs.steps[s].txn, rs.version(s); {
 		case t == to && v == from, t == from && v == none:
 			return none, true
-		case v == to && t != from && (rs.precedes(from, t) || rs.sawWriteOf(t, from)):
+		case v == to && t != from && (rs.precedes(rs.level, from, t) || rs.sawWriteOf(t, from)):
 			by, is = t, true
 		}
 	}
@@ -81,19 +82,12 @@ func (rs *registers) sawWriteOf(t, writer int32) bool {
 	return false
 }
 
-// precedes reports whether the level's order puts a before b.
-func (rs *registers) precedes(a, b int32) bool {
-	x, y := &rs.ops[a], &rs.ops[b]
-	if x.Outcome != history.OK || x.Return >= y.Call {
-		return false
-	}
-	return rs.level.Order == RealTime || rs.level.Order == SessionOrder && x.Process == y.Process
-}
-
 func (rs *registers) witnesses(l link) []int32 {
 	all := append(rs.commitWitness(l.from), rs.commitWitness(l.to)...)
 	if l.witness != none {
 		all = append(all, l.witness)
+	} else if l.kind == rw && l.a != none && rs.version(l.a) != none {
+		all = append(all, rs.version(l.a))
 	}
 	return all
 }

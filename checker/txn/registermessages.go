@@ -10,9 +10,15 @@ import (
 // anomaly describes a finding on one register.
 func (rs *registers) anomaly(h *history.History, f finding, keys int) checker.Anomaly {
 	message, proof := rs.describe(f)
-	others := []int32{}
+	var others []int32
 	if f.other != none {
 		others = append(others, rs.steps[f.other].txn)
+	}
+	if f.name == checker.LostUpdate || f.detail == ownWriteMissing || f.detail == readsDiffer {
+		others = append(others, rs.writerOfVersion(f.focus)...)
+	}
+	if f.detail == readsDiffer {
+		others = append(others, rs.writerOfVersion(f.other)...)
 	}
 	a := newAnomaly(h, f.name, rs.record.keys[f.key], rs.steps[f.focus].txn, others...)
 	a.Message = checker.KindOf(f.name).Title + ": " + message + "."
@@ -23,7 +29,8 @@ func (rs *registers) anomaly(h *history.History, f finding, keys int) checker.An
 func (rs *registers) describe(f finding) (message, proof string) {
 	saw := rs.describeRead(f.focus)
 	if f.name == checker.DirtyRead {
-		return saw + ", which no transaction ever asked to write", "a register contains only what transactions wrote to it"
+		return saw + ", which no transaction ever asked to write to " + rs.keyOf(f.focus),
+			"a register contains only what transactions wrote to it"
 	}
 	writer := rs.nameTxn(rs.steps[f.other].txn)
 	switch f.name {
@@ -44,6 +51,6 @@ func (rs *registers) describe(f finding) (message, proof string) {
 	case ownWriteTooEarly:
 		return saw + ", which it wrote only later", "a transaction does not see its own later writes"
 	}
-	return fmt.Sprintf("%s, although it had %s before and wrote nothing in between", saw, rs.did(f.other)),
-		"what a transaction read does not change until it ends"
+	return fmt.Sprintf("%s, although it had %s before, and its own writes do not explain the difference", saw,
+		rs.did(f.other)), "what a transaction read does not change until it ends"
 }

@@ -78,7 +78,8 @@ func (p orderProblem) possible() (is bool) {
 func TestSolver_AgreesWithBruteForce(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	made := map[bool]int{}
-	for range 20_000 {
+	n := rounds(20_000)
+	for range n {
 		p := newOrderProblem(r)
 		s := newSolver(newSequence(p.events, p.edges), defaultMemory)
 		var wrong *clause
@@ -121,7 +122,7 @@ func TestSolver_AgreesWithBruteForce(t *testing.T) {
 		made[wrong == nil]++
 	}
 	t.Log(made)
-	if made[true] < 5000 || made[false] < 5000 {
+	if made[true] < n/4 || made[false] < n/4 {
 		t.Errorf("%v: want both kinds", made)
 	}
 }

@@ -15,14 +15,11 @@ func (r *record) show(s int32) string {
 		return checker.ShowValue(v)
 	}
 	var words []string
-	n := 0
-	eachElement(v, func(from, to int) { n++ }) // the list has been parsed before
-	at := 0
-	eachElement(v, func(from, to int) {
-		if at++; at > n-most {
-			words = append(words, checker.ShowValue(v[from:to]))
-		}
-	})
+	all := r.shown(s)
+	n := len(all)
+	for _, element := range all[max(0, n-most):] {
+		words = append(words, checker.ShowValue(element))
+	}
 	text := "[" + strings.Join(words, ",") + "]"
 	if n > most {
 		return fmt.Sprintf("[…,%s (%d elements)", text[1:], n)
@@ -55,8 +52,8 @@ func (r *record) did(s int32) string {
 	}
 }
 
-// describeTxn returns all steps of a transaction: "append 2 to x, read y = [1]".
-func (r *record) describeTxn(t int32) string {
+// describeTxn describes all steps of a transaction: "append 2 to x, read y = [1]".
+func (r *record) describeTxn(t int32, describe func(s int32) string) string {
 	const most = 6
 	var words []string
 	for s := r.firstStep[t]; s < r.firstStep[t+1]; s++ {
@@ -64,7 +61,7 @@ func (r *record) describeTxn(t int32) string {
 			words = append(words, fmt.Sprintf("%d more", r.firstStep[t+1]-s))
 			break
 		}
-		words = append(words, r.describeStep(s))
+		words = append(words, describe(s))
 	}
 	return strings.Join(words, ", ")
 }
@@ -107,7 +104,7 @@ func (n *names) legend() string {
 	for _, t := range n.all {
 		text := n.short[t] + " is " + n.r.nameTxn(t)
 		if !n.r.ok(t) {
-			text += ", which was never answered"
+			text += " (outcome unknown)"
 		}
 		words = append(words, text)
 	}
@@ -115,7 +112,7 @@ func (n *names) legend() string {
 }
 
 // link describes one edge of a cycle: "T1 was acknowledged 1.88 s before T2 was invoked".
-func (n *names) link(l link) string {
+func (n *names) link(level Level, l link) string {
 	a, b := n.short[l.from], n.short[l.to]
 	r := n.r
 	switch {
@@ -126,10 +123,15 @@ func (n *names) link(l link) string {
 	case l.a == none:
 		return fmt.Sprintf("%s comes before %s", a, b)
 	case l.kind == ww && l.witness != none:
-		return fmt.Sprintf("%s %s before %s %s, because %s came after %s and read %s's write", a, r.did(l.a), b, r.did(l.b),
-			r.nameTxn(l.witness), a, b)
+		why := "saw a write of " + a
+		if r.precedes(level, l.from, l.witness) {
+			why = "began after " + a + " was acknowledged"
+		}
+		return fmt.Sprintf("%s %s before %s %s, because %s %s and read %s's write", a, r.did(l.a), b, r.did(l.b),
+			r.nameTxn(l.witness), why, b)
 	case l.kind == rw && l.witness != none:
-		return fmt.Sprintf("%s %s, without %s's %s, which came after it", a, r.did(l.a), b, r.noun(l.b))
+		return fmt.Sprintf("%s %s, without %s's %s, which began after the write of %s was acknowledged", a, r.did(l.a), b,
+			r.noun(l.b), r.show(l.a))
 	case l.kind == wr:
 		return fmt.Sprintf("%s %s, with %s's %s", b, r.did(l.b), a, r.noun(l.a))
 	case l.kind == rw:
