@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sort"
 
 	"schism/checker"
 	"schism/history"
@@ -24,221 +23,232 @@ import (
 
 // view is what a transaction read from one key, without its own writes.
 type view struct {
-	reader, key int32
-	sources     []int32 // the steps whose writes it shows, the last one is the version that it read
+	key     int32
+	sources []int32 // the steps whose writes it shows, the last one is the version that it read
 }
 
 // causes checks the rule.
 type causes struct {
 	*record
-	views    []view
-	sessions []edge
-	certain  []edge              // more edges of the order: that of the elements of a list
-	chain    []int32             // by transaction: the number of its client
-	at       []int32             // by transaction: its place among those of its client, from 1 on
-	clients  [][]int32           // by client: its committed transactions
-	writers  []map[int32][]int32 // by key and client: the places of the transactions that wrote it
+	views    [][]view     // by transaction
+	certain  [][2]int32   // edges of the order: those of each client, and of the elements of a list
+	previous []int32      // by transaction: the last acknowledged one of its client before it, or none
+	position []position   // by transaction
+	clients  [][]int32    // by client: its committed transactions
+	writers  [][]position // by key, sorted
 	choose   func(read int32) []view
+
+	pasts *pasts
+	past  []past // by transaction: all that it depends on
 }
 
+// overwrite is an edge that follows from the rule: the reader depends on the transaction missed,
+// but read another version.
+type overwrite struct{ missed, version, reader int32 }
+
 func newCauses(r *record, committed []bool) *causes {
-	c := &causes{record: r, chain: make([]int32, len(r.ops)), at: make([]int32, len(r.ops)),
-		writers: make([]map[int32][]int32, len(r.keys))}
-	number := make(map[history.Process]int32)
-	for t := range r.ops {
+	c := &causes{record: r, views: make([][]view, len(r.ops)), previous: slices.Repeat([]int32{none}, len(r.ops)),
+		position: make([]position, len(r.ops)), writers: make([][]position, len(r.keys)), past: make([]past, len(r.ops))}
+	for _, e := range sessionEdges(r, committed) {
+		to, _ := target(e.to)
+		c.previous[to] = e.from
+		c.certain = append(c.certain, [2]int32{e.from, to})
+	}
+	for t := range int32(len(r.ops)) {
 		if !committed[t] {
 			continue
 		}
-		n, known := number[r.ops[t].Process]
-		if alone := !r.ok(int32(t)); !known || alone { // a transaction without an answer precedes none of its client
-			n = int32(len(c.clients))
+		n := int32(len(c.clients))
+		if c.previous[t] != none && r.ok(t) { // a transaction without an answer precedes none of its client
+			n = c.position[c.previous[t]].client
+		} else {
 			c.clients = append(c.clients, nil)
-			if !alone {
-				number[r.ops[t].Process] = n
-			}
 		}
-		c.clients[n] = append(c.clients[n], int32(t))
-		c.chain[t], c.at[t] = n, int32(len(c.clients[n]))
-		for s := r.firstStep[t]; s < r.firstStep[t+1]; s++ {
-			if k := r.steps[s].key; r.steps[s].action != reads {
-				if c.writers[k] == nil {
-					c.writers[k] = make(map[int32][]int32)
-				}
-				if all := c.writers[k][n]; len(all) == 0 || all[len(all)-1] != c.at[t] {
-					c.writers[k][n] = append(all, c.at[t])
-				}
+		c.clients[n] = append(c.clients[n], t)
+		c.position[t] = position{n, int32(len(c.clients[n]))}
+	}
+	for _, t := range slices.Concat(c.clients...) {
+		for _, s := range r.steps[r.firstStep[t]:r.firstStep[t+1]] {
+			if s.action != reads {
+				c.writers[s.key] = append(c.writers[s.key], c.position[t])
 			}
 		}
 	}
-	c.sessions = sessionEdges(r, committed)
 	return c
 }
 
-// depends returns the edges of all dependencies.
-func (c *causes) depends() (all [][2]int32) {
-	for _, e := range c.sessions {
-		to, _ := target(e.to)
-		all = append(all, [2]int32{e.from, to})
+// version returns the transaction whose version a view shows, or none for the initial one.
+func (c *causes) version(v view) int32 {
+	if len(v.sources) == 0 {
+		return none
 	}
-	for _, v := range c.views {
-		for _, s := range v.sources {
-			if from := c.steps[s].txn; from != v.reader {
-				all = append(all, [2]int32{from, v.reader})
-			}
-		}
-	}
-	return all
+	return c.steps[v.sources[len(v.sources)-1]].txn
 }
 
+// eachCause calls yield with the transactions that t depends on directly.
+func (c *causes) eachCause(t int32, yield func(int32)) {
+	if c.previous[t] != none {
+		yield(c.previous[t])
+	}
+	for _, v := range c.views[t] {
+		for _, s := range slices.Backward(v.sources) { // the last ones mostly depend on the others
+			yield(c.steps[s].txn)
+		}
+	}
+}
+
+func (c *causes) dependsOn(t, cause int32) bool { return c.pasts.has(c.past[t], c.position[cause]) }
+
 var (
-	errTooManyClients = errors.New("there are too many clients for the memory that the check may use")
-	errNoTime         = errors.New("there was not enough time")
+	errNoMemory = errors.New("the check needs more memory than allowed")
+	errNoTime   = errors.New("there was not enough time")
 )
+
+// limit returns an error if the time is over, or if the pasts and some edges exceed the memory.
+func (c *causes) limit(ctx context.Context, edges int) error {
+	const edgeSize = 64 // in all lists and graphs
+	switch {
+	case c.pasts.bytes()+uint64(edges)*edgeSize > c.memory:
+		return errNoMemory
+	case ctx.Err() != nil:
+		return errNoTime
+	}
+	return nil
+}
 
 // conflict returns some transactions that break the rule, or nil.
 func (c *causes) conflict(ctx context.Context) (*conflict, error) {
-	width := len(c.clients)
-	if uint64(len(c.ops))*uint64(width)*4 > c.memory {
-		return nil, errTooManyClients
+	edges := slices.Clone(c.certain)
+	for t, views := range c.views {
+		for _, v := range views {
+			if from := c.version(v); from != none { // the other elements of a list come before this one
+				edges = append(edges, [2]int32{from, int32(t)})
+			}
+		}
 	}
-	edges := c.depends()
 	order := newSequence(len(c.ops), edges)
 	if order == nil {
-		return c.cycle(edges, nil), nil
+		return &conflict{checker.G1c, c.cycle(edges, nil)}, nil
 	}
-	// Before t come the first past[t*width+n] transactions of client n.
-	past := make([]int32, len(c.ops)*width)
-	before := make([][]int32, len(c.ops))
-	for _, e := range edges {
-		before[e[1]] = append(before[e[1]], e[0])
-	}
-	of := func(t int32) []int32 { return past[int(t)*width : int(t+1)*width] }
-	for i, t := range order.event {
-		if i%1024 == 0 && ctx.Err() != nil {
-			return nil, errNoTime
+	c.pasts = newPasts(len(c.clients))
+	for _, t := range order.event {
+		if err := c.limit(ctx, 0); err != nil {
+			return nil, err
 		}
-		mine := of(t)
-		for _, from := range slices.Backward(before[t]) { // the last ones mostly depend on the others
-			if mine[c.chain[from]] >= c.at[from] {
-				continue
+		c.past[t] = 0
+		c.eachCause(t, func(cause int32) { c.past[t] = c.pasts.with(c.past[t], c.position[cause], c.past[cause]) })
+		c.pasts.freeze()
+	}
+	var overwrites []overwrite
+	last, enough := slices.Repeat([]lastRead{{none, none}}, len(c.keys)), len(edges)
+	for _, t := range slices.Concat(c.clients...) {
+		if err := c.limit(ctx, len(overwrites)); err != nil {
+			return nil, err
+		}
+		for _, v := range c.views[t] {
+			overwrites = c.addOverwrites(overwrites, t, v, last[v.key])
+			last[v.key] = lastRead{t, c.version(v)}
+		}
+		if len(overwrites) > enough { // a very wrong history has very many, and a few of them prove it
+			if why := c.contradiction(edges, overwrites); why != nil {
+				return why, nil
 			}
-			for n, at := range of(from) {
-				mine[n] = max(mine[n], at)
-			}
-			mine[c.chain[from]] = max(mine[c.chain[from]], c.at[from])
+			enough *= 4
 		}
 	}
-	readers := make(map[[2]int32]int32) // edge → the transaction that proves it
-	for i, v := range c.views {
-		if i%1024 == 0 && ctx.Err() != nil {
-			return nil, errNoTime
+	return c.contradiction(edges, overwrites), nil
+}
+
+// lastRead is the last read of a key so far.
+type lastRead struct{ reader, version int32 }
+
+// addOverwrites applies the rule to a read. It leaves out writers that come before the version
+// anyway: those that the version or another of these writers depends on, and those that the client
+// depended on when it last read the key. The version that it read then stands for them.
+func (c *causes) addOverwrites(all []overwrite, reader int32, v view, last lastRead) []overwrite {
+	const mostKnown = 16 // each one makes the search slower
+	version, s := c.version(v), news{pasts: c.pasts, known: make([]past, 0, mostKnown)}
+	add := func(missed int32) {
+		if missed == none || missed == version || version != none && c.dependsOn(version, missed) {
+			return
 		}
-		version := int32(none)
-		if len(v.sources) > 0 {
-			version = c.steps[v.sources[len(v.sources)-1]].txn
-		}
-		mine := of(v.reader)
-		for n, places := range c.writers[v.key] {
-			last := sort.Search(len(places), func(i int) bool { return places[i] > mine[n] }) - 1
-			if last < 0 {
-				continue
-			}
-			switch missed := c.clients[n][places[last]-1]; {
-			case missed == version:
-			case version == none:
-				return c.explain([]int32{missed}, edges, map[[2]int32]int32{{missed, missed}: v.reader}), nil
-			default:
-				readers[[2]int32{missed, version}] = v.reader
-			}
+		if all = append(all, overwrite{missed, version, reader}); len(s.known) < mostKnown {
+			s.known = append(s.known, c.past[missed])
 		}
 	}
-	all := edges
-	for _, e := range c.certain {
-		to, _ := target(e.to)
-		all = append(all, [2]int32{e.from, to})
+	if version != none {
+		s.known = append(s.known, c.past[version])
 	}
-	for e := range readers {
-		all = append(all, e)
+	if last.reader != none && c.position[last.reader].client == c.position[reader].client {
+		s.known = append(s.known, c.past[last.reader])
+		add(last.version)
+	}
+	s.found = func(w position) { add(c.clients[w.client][w.nth-1]) }
+	s.search(int32(c.past[reader]), c.pasts.top, c.writers[v.key])
+	return all
+}
+
+// contradiction returns a conflict if no order respects the edges and the overwrites.
+func (c *causes) contradiction(edges [][2]int32, overwrites []overwrite) *conflict {
+	all := slices.Clip(edges)
+	for _, o := range overwrites {
+		if o.version == none {
+			return &conflict{checker.MissingCause, c.path(o.missed, o.reader)}
+		}
+		all = append(all, [2]int32{o.missed, o.version})
 	}
 	if newSequence(len(c.ops), all) != nil {
-		return nil, nil
+		return nil
 	}
-	return c.cycle(all, readers), nil
+	return &conflict{checker.MissingCause, c.cycle(edges, overwrites)}
 }
 
-// cycle explains a cycle of edges. Those in readers follow from the rule.
-func (c *causes) cycle(edges [][2]int32, readers map[[2]int32]int32) *conflict {
-	all := make([]edge, len(edges))
-	for i, e := range edges {
-		all[i] = newEdge(e[0], e[1], ww)
+// cycle returns the transactions of a cycle, and those that prove its overwrites.
+func (c *causes) cycle(edges [][2]int32, overwrites []overwrite) (txns []int32) {
+	all := make([]edge, 0, len(edges)+len(overwrites))
+	for _, e := range edges {
+		all = append(all, newEdge(e[0], e[1], wr))
 	}
-	found := (&classifier{budget: searchBudget}).findCycle(newGraph(len(c.ops), len(c.ops), all), setOf(ww), noRW)
-	txns := make([]int32, len(found))
-	for i, h := range found {
-		txns[i] = h.from
+	for _, o := range overwrites {
+		all = append(all, newEdge(o.missed, o.version, ww))
 	}
-	return c.explain(txns, c.depends(), readers)
+	hops := (&classifier{budget: searchBudget}).findCycle(newGraph(len(c.ops), len(c.ops), all), setOf(ww, wr), noRW)
+	var members []int32
+	for i, h := range hops {
+		members = append(members, h.from)
+		if next := hops[(i+1)%len(hops)].from; h.kind == ww {
+			at := slices.IndexFunc(overwrites, func(o overwrite) bool { return o.missed == h.from && o.version == next })
+			txns = append(txns, c.path(h.from, overwrites[at].reader)...)
+		}
+	}
+	return append(txns, c.withoutBystanders(members)...)
 }
 
-// explain adds the transactions by which a reader depends on the write that it missed.
-func (c *causes) explain(cycle []int32, depends [][2]int32, readers map[[2]int32]int32) *conflict {
-	before := make(map[int32][]int32)
-	for _, e := range depends {
-		before[e[1]] = append(before[e[1]], e[0])
+// path returns the transactions by which t depends on a cause, with both of them.
+func (c *causes) path(cause, t int32) []int32 {
+	txns := []int32{t}
+	for t != cause {
+		earliest := int32(len(c.ops))
+		c.eachCause(t, func(from int32) {
+			if from == cause || c.dependsOn(from, cause) {
+				earliest = min(earliest, from)
+			}
+		})
+		t, txns = earliest, append(txns, earliest)
 	}
-	txns := slices.Clone(cycle)
-	for i, missed := range cycle {
-		reader, rule := readers[[2]int32{missed, cycle[(i+1)%len(cycle)]}]
-		if !rule {
-			continue
-		}
-		next := map[int32]int32{reader: none} // the way from the missed write to its reader
-		for queue := []int32{reader}; len(queue) > 0; queue = queue[1:] {
-			if _, reached := next[missed]; reached {
-				break
-			}
-			for _, from := range before[queue[0]] {
-				if _, known := next[from]; !known {
-					next[from] = queue[0]
-					queue = append(queue, from)
-				}
-			}
-		}
-		for t := missed; t != none; t = next[t] {
+	slices.Reverse(txns)
+	return c.withoutBystanders(txns)
+}
+
+// withoutBystanders shortens a path that leads through consecutive transactions of one client. The
+// first and the last of them are enough.
+func (c *causes) withoutBystanders(path []int32) (txns []int32) {
+	for i, t := range path {
+		if i == 0 || i == len(path)-1 || c.previous[t] != path[i-1] || c.previous[path[i+1]] != t {
 			txns = append(txns, t)
 		}
 	}
-	slices.Sort(txns)
-	return &conflict{name: checker.MissingCause, txns: slices.Compact(txns)}
-}
-
-// decideCauses judges causal consistency. The graph has the order of the elements.
-func (ls *lists) decideCauses(ctx context.Context, h *history.History, g *graph, by ListAppend) (
-	found []checker.Anomaly, undecided string,
-) {
-	if keepsSnapshots(ctx, func(ctx context.Context, check *checker.Check) error {
-		return ListAppend{by.Limits, StrongSessionSnapshot, true}.judge(ctx, h, check)
-	}) {
-		return nil, ""
-	}
-	c := newCauses(ls.record, ls.committed)
-	for v := range int32(g.txns) {
-		for _, e := range g.edges(v) {
-			c.certain = append(c.certain, edge{v, e})
-		}
-	}
-	for t := range ls.ops {
-		appended := make(map[int32]int32) // by key: the number of appends so far
-		for s := ls.firstStep[t]; s < ls.firstStep[t+1] && ls.ok(int32(t)); s++ {
-			k := ls.steps[s].key
-			if ls.steps[s].action != reads {
-				appended[k]++
-			} else if l := &ls.keys[k]; l.undecided == "" && !l.contradictory {
-				c.views = append(c.views, view{int32(t), k, l.order[:ls.place[s]-appended[k]]})
-			}
-		}
-	}
-	return c.conclude(ctx, h, ls.level, nil, by.nameOnly, by.violation)
+	return txns
 }
 
 // try returns a conflict for every choice of the writers that the open reads saw, or nil.
@@ -247,21 +257,24 @@ func (c *causes) try(ctx context.Context, open []int32) (*conflict, error) {
 	if err != nil || why != nil || len(open) == 0 {
 		return why, err
 	}
-	all := []int32{c.steps[open[0]].txn}
-	views := c.views
+	reader, all := c.steps[open[0]].txn, &conflict{name: checker.G1c}
+	views := c.views[reader]
+	defer func() { c.views[reader] = views }()
 	for _, v := range c.choose(open[0]) {
 		if ctx.Err() != nil {
 			return nil, errNoTime
 		}
-		c.views = append(views, v)
-		if why, err = c.try(ctx, open[1:]); err != nil || why == nil {
-			return nil, err
+		c.views[reader] = append(views, v)
+		if why, err = c.try(ctx, open[1:]); why == nil || !slices.Contains(why.txns, reader) {
+			return why, err // another choice for this read would not change that
 		}
-		all = append(all, why.txns...)
+		if all.txns = append(all.txns, why.txns...); why.name != checker.G1c {
+			all.name = why.name
+		}
 	}
-	c.views = views
-	slices.Sort(all)
-	return &conflict{name: checker.MissingCause, txns: slices.Compact(all)}, nil
+	slices.Sort(all.txns)
+	all.txns = slices.Compact(all.txns)
+	return all, nil
 }
 
 func (c *causes) conclude(
@@ -278,27 +291,52 @@ func (c *causes) conclude(
 	return nil, ""
 }
 
+// decideCauses judges causal consistency. The graph has the order of the elements.
+func (ls *lists) decideCauses(ctx context.Context, h *history.History, g *graph, by ListAppend) (
+	found []checker.Anomaly, undecided string,
+) {
+	c := newCauses(ls.record, ls.committed)
+	for v := range int32(g.txns) {
+		for _, e := range g.edges(v) {
+			if to, k := target(e); k == ww {
+				c.certain = append(c.certain, [2]int32{v, to})
+			}
+		}
+	}
+	for t := range ls.ops {
+		appended := make(map[int32]int32) // by key: the number of appends so far
+		for s := ls.firstStep[t]; s < ls.firstStep[t+1] && ls.ok(int32(t)); s++ {
+			k := ls.steps[s].key
+			if ls.steps[s].action != reads {
+				appended[k]++
+			} else if l := &ls.keys[k]; l.undecided == "" && !l.contradictory {
+				c.views[t] = append(c.views[t], view{k, l.order[:ls.place[s]-appended[k]]})
+			}
+		}
+	}
+	return c.conclude(ctx, h, ls.level, nil, by.nameOnly, by.violation)
+}
+
 // decideCauses judges causal consistency. If values recur, it tries the writers that each read may
 // have seen.
 func (rs *registers) decideCauses(ctx context.Context, h *history.History, by RWRegister) (
 	found []checker.Anomaly, undecided string,
 ) {
-	if keepsSnapshots(ctx, func(ctx context.Context, check *checker.Check) error {
-		return RWRegister{by.Limits, StrongSessionSnapshot, true}.judge(ctx, h, check)
-	}) {
-		return nil, ""
-	}
 	c := newCauses(rs.record, rs.committed)
 	var open []int32 // reads that may have seen several writes
 	for s := range int32(len(rs.steps)) {
-		if t := rs.steps[s].txn; rs.steps[s].action != reads || !rs.ok(t) || !rs.precedesOwnWrites(s) {
+		t := rs.steps[s].txn
+		if rs.steps[s].action != reads || !rs.precedesOwnWrites(s) {
 			continue
 		}
 		if from := rs.possibleSources(s); len(from) == 1 {
-			c.views = append(c.views, rs.viewOf(s, from[0]))
+			c.views[t] = append(c.views[t], rs.viewOf(s, from[0]))
 		} else {
 			open = append(open, s)
 		}
+	}
+	if len(open) > 0 && keepsSnapshots(ctx, h, by.Limits) {
+		return nil, ""
 	}
 	c.choose = func(read int32) (all []view) {
 		for _, from := range rs.possibleSources(read) {
@@ -310,18 +348,18 @@ func (rs *registers) decideCauses(ctx context.Context, h *history.History, by RW
 }
 
 func (rs *registers) viewOf(read, from int32) view {
-	v := view{reader: rs.steps[read].txn, key: rs.steps[read].key}
+	v := view{key: rs.steps[read].key}
 	if from != initial {
 		v.sources = []int32{from}
 	}
 	return v
 }
 
-// keepsSnapshots reports whether a history keeps a stronger level, for which there is a faster
-// check.
-func keepsSnapshots(ctx context.Context, judge func(context.Context, *checker.Check) error) bool {
+// keepsSnapshots reports whether a history of registers keeps a stronger level, whose solver finds
+// the writers of recurring values faster.
+func keepsSnapshots(ctx context.Context, h *history.History, l checker.Limits) bool {
 	some, cancel := partOfTime(ctx, 2)
 	defer cancel()
 	check := checker.Check{Figures: make(map[string]float64)}
-	return judge(some, &check) == nil && check.Verdict == checker.Valid
+	return RWRegister{l, StrongSessionSnapshot, true}.judge(some, h, &check) == nil && check.Verdict == checker.Valid
 }
