@@ -116,6 +116,8 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 		return exitWith(checker.ExitNotAsExpected)
 	case state.Doubt() != "":
 		fmt.Fprintln(cmd.ErrOrStderr(), state.Doubt())
+	}
+	if state.Bypassed != "" || state.Verdicts[checker.Valid.String()] == 0 {
 		return exitWith(checker.ExitUndecided)
 	}
 	return nil
