@@ -177,6 +177,27 @@ func TestCausalConsistency_Memory(t *testing.T) {
 	}
 }
 
+// Each reader misses ten writes. Only the last one disagrees with the others about their order.
+func TestCausalConsistency_ManyOverwrites(t *testing.T) {
+	text := ""
+	var reads, shown []string
+	for i := range 11 {
+		text += fmt.Sprintf("%d w x %[1]d, w y%[1]d 1\n%[1]d ok\n", i)
+		reads, shown = append(reads, fmt.Sprintf("r y%d", i)), append(shown, fmt.Sprintf("y%d=1", i))
+	}
+	text += "20 " + strings.Join(reads, ", ") + ", w z 1\n20 ok " + strings.Join(shown, " ") + "\n"
+	for i := 30; i < 40; i++ {
+		text += fmt.Sprintf("%d r z, r x\n%[1]d ok z=1 x=0\n", i)
+	}
+	for last, want := range []checker.Verdict{checker.Valid, checker.Invalid} {
+		h := parseHistory(t, text+fmt.Sprintf("40 r z, r x\n40 ok z=1 x=%d", last))
+		if got, err := txnModels()[1].judge(h.Operations, CausalConsistency.Level(), newStatistics()); err != nil ||
+			got.Verdict != want {
+			t.Errorf("the last read shows %d: %v, want %v: %v", last, got.Verdict, want, err)
+		}
+	}
+}
+
 func TestProve_NamesCauses(t *testing.T) {
 	for name, c := range map[string]struct {
 		history string
