@@ -75,7 +75,7 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	}
 	c.spec.Log("%d pods on %d machines, with their agents after %v", len(c.nodes), len(c.agents),
 		time.Since(began).Round(time.Millisecond))
-	if err := c.checkProbes(ctx, cluster.AllLinks(c.Nodes())); err != nil {
+	if err := c.checkProbes(ctx, cluster.AllLinks(c.Nodes()), firstProbe); err != nil {
 		c.spec.Log("! %v", err) // faults of processes and clocks still work
 	}
 	ctx, fail := context.WithCancelCause(ctx)

@@ -123,7 +123,13 @@ func TestFound_Restarts(t *testing.T) {
 					{"name": %q, "restartCount": %d, "state": {"running": {}}, "lastState": {"terminated": %s}}]}}`,
 					c.probe, c.restarted, restarts, c.end)
 			}
-			api := mockAPI(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(text(3)) }))
+			api := mockAPI(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.FormValue("previous") == "true" {
+					fmt.Fprintln(w, "farewell")
+				} else {
+					_, _ = w.Write(text(3))
+				}
+			}))
 			var got []cluster.Incident
 			pods := newCluster(&Runtime{Options{API: api}}, cluster.Spec{Nodes: []string{"db-0"}, Dir: t.TempDir(),
 				Program: cluster.Program{Running: true, Ports: []cluster.Port{{Name: cluster.ClientPort, Number: 6379}}},
@@ -137,13 +143,13 @@ func TestFound_Restarts(t *testing.T) {
 				}
 			}
 			defer n.end(t.Context())
-			n.program.(*foundProgram).compare(&later)
-			n.program.(*foundProgram).compare(&later)
+			n.program.(*foundProgram).compare(t.Context(), &later)
+			n.program.(*foundProgram).compare(t.Context(), &later)
 			if len(got) != min(1, len(c.want)) {
 				t.Fatalf("incidents: %+v", got)
 			}
 			for _, i := range got {
-				if !strings.Contains(cmp.Or(i.Exit.Excuse, "crash"), c.want) {
+				if !strings.Contains(cmp.Or(i.Exit.Excuse, "crash"), c.want) || i.Exit.Words != "farewell" {
 					t.Errorf("%+v, want %s", i, c.want)
 				}
 			}

@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -102,14 +103,14 @@ func (p *foundProgram) watch(ctx context.Context) {
 			return
 		}
 		if err == nil {
-			p.compare(&seen)
+			p.compare(ctx, &seen)
 		}
 	}
 }
 
 // compare reports the restarts that are new. Only the database's own container can be a crashed
 // node.
-func (p *foundProgram) compare(seen *pod) {
+func (p *foundProgram) compare(ctx context.Context, seen *pod) {
 	for name, count := range p.restarts {
 		status := seen.status(name)
 		more := int64(status.RestartCount) - count.Load()
@@ -126,14 +127,30 @@ func (p *foundProgram) compare(seen *pod) {
 			p.cluster.spec.Log("%s: the kubelet restarted its side-car %s after %s", p.Name, name, exit.Status)
 			continue
 		}
+		exit.Words = p.lastWords(ctx, name)
 		p.cluster.spec.Report(exit.Incident(p.Name))
 	}
+}
+
+// lastWords are those of a container before its restart. The node's log already ends with the lines
+// of the new one.
+func (p *foundProgram) lastWords(ctx context.Context, container string) string {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	path := podPath(p.cluster.namespace, p.pod) + "/log?previous=true&tailLines=5000&container=" + container
+	log, err := p.cluster.runtime.API.open(ctx, "GET", path, nil)
+	if err != nil {
+		return cluster.LastWords(p.log, 0, cluster.LogSize(p.log))
+	}
+	defer log.Close()
+	text, _ := io.ReadAll(log) // a part is better than nothing
+	return cluster.LastWords(bytes.NewReader(text), 0, int64(len(text)))
 }
 
 // exitOf describes the end of a container. After a failed probe the kubelet sends SIGTERM first, so
 // the program chooses its exit status, and the pod does not show who ended it.
 func (p *foundProgram) exitOf(t *termination) cluster.Exit {
-	exit := cluster.Exit{Status: "exit status unknown", Words: cluster.LastWords(p.log, 0, cluster.LogSize(p.log))}
+	exit := cluster.Exit{Status: "exit status unknown"}
 	if t != nil {
 		exit.Status, exit.Signal = fmt.Sprintf("exit status %d, %s", t.ExitCode, t.Reason), cluster.SignalOf(t.ExitCode)
 	}

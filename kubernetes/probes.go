@@ -11,7 +11,7 @@ import (
 
 // Probe implements cluster.Cluster.
 func (c *Cluster) Probe(ctx context.Context, links []cluster.Link, wait time.Duration) (map[cluster.Link]bool, error) {
-	if err := c.checkProbes(ctx, links); err != nil {
+	if err := c.checkProbes(ctx, links, laterProbe); err != nil {
 		return nil, fmt.Errorf("kubernetes: %w", err)
 	}
 	return c.Mesh.Probe(ctx, links, wait)
@@ -21,18 +21,19 @@ func (c *Cluster) Probe(ctx context.Context, links []cluster.Link, wait time.Dur
 func (c *Cluster) SendLoad(
 	ctx context.Context, links []cluster.Link, load cluster.Load,
 ) (map[cluster.Link]cluster.Arrivals, error) {
-	if err := c.checkProbes(ctx, links); err != nil {
+	if err := c.checkProbes(ctx, links, laterProbe); err != nil {
 		return nil, fmt.Errorf("kubernetes: %w", err)
 	}
 	return c.Mesh.SendLoad(ctx, links, load)
 }
 
-// firstProbe is how long the first probe over a link may take.
-const firstProbe = 3 * time.Second
+// How long a probe may take over a link that none has passed yet: at the start, and when a fault
+// waits for it.
+const firstProbe, laterProbe = 3 * time.Second, 250 * time.Millisecond
 
 // checkProbes returns why probes would say nothing about these links. Silence only means something
 // on a link over which a probe has come before.
-func (c *Cluster) checkProbes(ctx context.Context, links []cluster.Link) error {
+func (c *Cluster) checkProbes(ctx context.Context, links []cluster.Link, wait time.Duration) error {
 	for _, n := range c.nodes {
 		touches := func(l cluster.Link) bool { return l.From == n.Name || l.To == n.Name }
 		if n.replaced.Load() && slices.ContainsFunc(links, touches) {
@@ -44,7 +45,7 @@ func (c *Cluster) checkProbes(ctx context.Context, links []cluster.Link) error {
 		return heard
 	}
 	links = slices.DeleteFunc(slices.Clone(links), known)
-	came, err := c.Mesh.Probe(ctx, links, firstProbe)
+	came, err := c.Mesh.Probe(ctx, links, wait)
 	if err != nil {
 		return err
 	}
