@@ -53,7 +53,7 @@ func (b *Basis) Sentences() (all []string) {
 			b.Answered)
 	}
 	if l := b.Load; l != nil && l.Planned > 0 {
-		say("They sent %d%% of the planned load: %d of %s in %s.", min(100, 100*l.Sent/l.Planned), l.Sent,
+		say("Clients sent %d%% of the planned load: %d of %s in %s.", min(100, 100*l.Sent/l.Planned), l.Sent,
 			ShowCount(l.Planned, "operation"), showSeconds(l.Seconds))
 	}
 	if len(b.Late) > 0 {

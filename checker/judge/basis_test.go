@@ -95,7 +95,7 @@ func TestBasis_Sentences(t *testing.T) {
 	}.basis(h)
 	want := []string{
 		"Clients sent 10 operations during 2 of 3 faults, and 8 succeeded in that time.",
-		"They sent 25% of the planned load: 20 of 80 operations in 10 s.",
+		"Clients sent 25% of the planned load: 20 of 80 operations in 10 s.",
 		"1 fault came late: partition struck at 8.95 s instead of 4 s.",
 		"1 fault lasted at least ten times as long as planned: partition was over after 1 s instead of 100 ms.",
 	}
