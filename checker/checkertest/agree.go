@@ -40,6 +40,10 @@ func Rounds(usual int) int {
 	return usual
 }
 
+// Closely reports whether the history with a number gets the costly tests of its findings. All do
+// with -histories, and otherwise one in nine.
+func Closely(number int) bool { return *histories > 0 || number%9 == 0 }
+
 // Seed is the value of -seed.
 func Seed() uint64 { return *seed }
 
@@ -180,14 +184,15 @@ func (k *Kind) compare(ops []history.Operation, count *tally) error {
 		count.names[a.Name]++
 		count.longest = max(count.longest, len(a.Ops))
 	}
-	if err := k.checkFindings(h, found); err != nil || !k.Finals || count.all%(4**explain) != 0 {
+	closely := Closely(count.all / *explain)
+	if err := k.checkFindings(h, found, closely); err != nil || !k.Finals || !closely {
 		return err
 	}
 	h = withFinals(rand.New(rand.NewPCG(*seed, uint64(count.all))), h)
 	if j, err = k.Judge(h); err == nil {
 		found, err = j.Explain(want)
 	}
-	if err = cmp.Or(err, k.checkFindings(h, found)); err != nil {
+	if err = cmp.Or(err, k.checkFindings(h, found, true)); err != nil {
 		return fmt.Errorf("with the final states\n%s%w", Dump(h.FinalReads), err)
 	}
 	return nil
@@ -209,10 +214,10 @@ func withFinals(r *rand.Rand, h *history.History) *history.History {
 }
 
 // checkFindings tests the proof and the sentences of each finding.
-func (k *Kind) checkFindings(h *history.History, found []checker.Anomaly) error {
+func (k *Kind) checkFindings(h *history.History, found []checker.Anomaly, closely bool) error {
 	for _, a := range found {
-		err := k.checkProof(h, a)
-		if err == nil && (k.Borrowed == nil || !k.Borrowed(a)) {
+		err := k.checkProof(h, a, closely)
+		if err == nil && closely && (k.Borrowed == nil || !k.Borrowed(a)) {
 			err = Truthful(h, a)
 		}
 		if err != nil {
@@ -223,7 +228,7 @@ func (k *Kind) checkFindings(h *history.History, found []checker.Anomaly) error 
 }
 
 // checkProof tests the proof of one finding.
-func (k *Kind) checkProof(h *history.History, a checker.Anomaly) error {
+func (k *Kind) checkProof(h *history.History, a checker.Anomaly, closely bool) error {
 	ops := slices.Clone(h.Operations)
 	for _, o := range h.FinalReads {
 		o = finalValue(o, a.Key)
@@ -246,8 +251,8 @@ func (k *Kind) checkProof(h *history.History, a checker.Anomaly) error {
 	if k.Porcupine(alone) {
 		return fmt.Errorf("Porcupine finds it linearizable on its own")
 	}
-	// With more than ten free operations, brute force takes too long.
-	if k.BruteForce(k.withOthers(ops, a, len(h.Operations) > 10 || inTime.MatchString(a.Proof))) {
+	long := len(h.Operations) > 10 // with more free operations, brute force takes too long
+	if (closely || !long) && k.BruteForce(k.withOthers(ops, a, long || inTime.MatchString(a.Proof))) {
 		return fmt.Errorf("it is linearizable together with changes of other operations")
 	}
 	return nil

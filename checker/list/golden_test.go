@@ -391,6 +391,12 @@ func TestCheck_RecurringToken(t *testing.T) {
 			3.010 c7 ok
 			4.000 c7 n1 read x
 			4.010 c7 ok [9]`, ""},
+		"read before the token recurs, and appended after that": {`
+			0.700 c7 n1 read x
+			0.800 c7 ok [9]` + twice + `
+			3.000 c7 n1 append x 9
+			3.010 c7 ok`, "non-linearizable: Not linearizable: client 7 was shown 9 in x by n1 and ended 2.2 s before " +
+			"client 7's append of 9 to x began."},
 		"stale before the token recurs": {`
 			0.500 c7 n1 append x 4
 			0.600 c7 ok

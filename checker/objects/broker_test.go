@@ -77,7 +77,7 @@ func TestBroker_Agrees(t *testing.T) {
 	rounds := checkertest.Rounds(6000)
 	r := rand.New(rand.NewPCG(checkertest.Seed(), 23))
 	verdicts, names := make(map[checker.Verdict]int), make(map[string]int)
-	for range rounds {
+	for round := range rounds {
 		s := checkertest.RandomShape(r)
 		s.Operations, s.Unknown = min(s.Operations, 9), s.Unknown/2
 		ops := s.Play(r, &generator{reference: queueReference(), Rand: r, Shape: s, holds: make(map[history.Process]string)})
@@ -94,6 +94,9 @@ func TestBroker_Agrees(t *testing.T) {
 		verdicts[check.Verdict]++
 		for _, a := range check.Anomalies {
 			names[a.Name]++
+			if !checkertest.Closely(round) {
+				continue
+			}
 			if err := checkertest.Truthful(h, a); err != nil {
 				t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
 			}

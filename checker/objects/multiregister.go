@@ -22,8 +22,8 @@ type access struct {
 // first write a register holds nil, or the initial value in the header. Registers that no chain of
 // transactions connects are independent and are judged separately.
 //
-// decideAsTransactions decides most groups in nearly linear time. Porcupine decides the others, for
-// example if values recur. First, unknown transactions are left out if no operation saw any value
+// decideAsTransactions decides most groups in nearly linear time. A search decides the others.
+// First, unknown transactions are left out if no operation saw any value
 // that they wrote: a later transaction would have seen one of these values or another write in its
 // place.
 func MultiRegister(l checker.Limits) checker.Checker {

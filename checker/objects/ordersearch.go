@@ -30,8 +30,9 @@ type orderSearch struct {
 	ops     []op
 	returns [][]openOp // for each return the open operations, in the order of their returns
 	kinds   [][]*op    // equal changes without an answer, in the order of their calls
-	memory  int        // bytes that one pass may use
-	width   int        // attempts that go on from one place; 0: the search has given up
+	price   int
+	memory  int // bytes that one pass may use
+	width   int // attempts that go on from one place; 0: the search has given up
 }
 
 // openOp is an operation with an answer, between its call and its return.
@@ -58,8 +59,9 @@ type attempt struct {
 }
 
 const (
-	// price is the number of returns that the search goes back before it uses an unanswered change.
-	price = 4
+	// A price is the number of returns that the search goes back before it uses an unanswered change.
+	// It is lower if the object says which changes help, because fewer are then used in vain.
+	highPrice, lowPrice = 12, 4
 	// widest limits the attempts that go on from one place.
 	widest = 4096
 	// attemptSize is the memory of an attempt in bytes, without its state and its counts.
@@ -68,7 +70,10 @@ const (
 
 // newOrderSearch returns a search that gives up at once if more than 64 operations are open.
 func newOrderSearch(k *key, ops []op, memory int) *orderSearch {
-	s := &orderSearch{key: k, ops: ops, memory: memory, width: 1}
+	s := &orderSearch{key: k, ops: ops, memory: memory, width: 1, price: highPrice}
+	if k.object.helps != nil {
+		s.price = lowPrice
+	}
 	var open []openOp
 	var taken uint64
 	returnBy := func(event int64) {
@@ -230,7 +235,7 @@ func (p *pass) follow(a attempt) {
 		}
 	}
 	if slices.ContainsFunc(p.kinds, func(all []*op) bool { return p.useful(a.place, all[0]) }) {
-		p.wait(attempt{place: a.place, used: a.used, cost: a.cost + price, spends: true})
+		p.wait(attempt{place: a.place, used: a.used, cost: a.cost + p.price, spends: true})
 	}
 	for _, o := range slices.Backward(moves) { // the last attempt is the next one
 		if next, ok := p.key.object.step(p.key, a.state, o.op); ok {

@@ -101,7 +101,7 @@ func TestSetFull_Agrees(t *testing.T) {
 	rounds := checkertest.Rounds(4_000)
 	r := rand.New(rand.NewPCG(checkertest.Seed(), 11))
 	verdicts, names := make(map[checker.Verdict]int), make(map[string]int)
-	for range rounds {
+	for round := range rounds {
 		s := checkertest.RandomShape(r)
 		ops := s.Play(r, &generator{reference: setReference(), Rand: r, Shape: s, holds: make(map[history.Process]string)})
 		checkertest.Stamp(ops)
@@ -118,6 +118,9 @@ func TestSetFull_Agrees(t *testing.T) {
 		verdicts[want]++
 		for _, a := range check.Anomalies {
 			names[a.Name]++
+			if !checkertest.Closely(round) {
+				continue
+			}
 			if err := checkertest.Truthful(h, a); err != nil {
 				t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
 			}

@@ -3,6 +3,7 @@ package objects
 import (
 	"context"
 	"slices"
+	"time"
 
 	"schism/checker"
 	"schism/checker/search"
@@ -10,15 +11,29 @@ import (
 	"schism/history"
 )
 
-// decideAsTransactions decides a group of registers if no value was written twice to a register.
+// shortSearch is the memory, in bytes, of a search that takes a fraction of a second.
+const shortSearch = 48 << 20
+
+// decideAsTransactions decides most groups of registers.
 //
 // Theorem: a history of transactions is linearizable, with the whole group as one object, iff it is
 // strictly serializable (Herlihy and Wing, Linearizability, TOPLAS 1990, section 3.3:
 // linearizability is strict serializability of transactions on one object). txn.RWRegister returns
 // valid only if it has replayed an order of the transactions, and invalid only if it found a cycle
-// of dependencies that hold in every order. If it finds neither, or if a value recurs, the group
-// stays undecided.
+// of dependencies that hold in every order. If it finds neither, the group stays undecided.
+//
+// If values recur, txn may need all the time. So two cheaper checks come first.
 func decideAsTransactions(ctx context.Context, l checker.Limits, k *key) (checker.Verdict, []*finding) {
+	if k.writesRecur() {
+		if found := refuteByRegister(ctx, k); len(found) > 0 {
+			return checker.Invalid, found
+		}
+		var p search.Problem
+		newOrderSearch(k, k.ops, shortSearch).Continue(&p, time.Now().Add(search.UntilEnd(ctx)/2))
+		if p.Verdict == checker.Valid {
+			return checker.Valid, nil
+		}
+	}
 	alone := *k.h // with the faults, for the messages
 	alone.Operations = k.transactions()
 	l.Time = search.UntilEnd(ctx) // txn limits its own work; the rest of the time is for a search
@@ -38,6 +53,20 @@ func decideAsTransactions(ctx context.Context, l checker.Limits, k *key) (checke
 		}
 	}
 	return check.Verdict, found
+}
+
+// writesRecur reports whether a value was written twice to a register.
+func (k *key) writesRecur() bool {
+	written := make(map[access]bool)
+	for i := range k.ops {
+		for _, a := range k.ops[i].txn {
+			if written[a] {
+				return true
+			}
+			written[a] = a.writes
+		}
+	}
+	return false
 }
 
 // transactions returns the operations of the group.

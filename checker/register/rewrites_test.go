@@ -88,6 +88,22 @@ func TestRefute_TooFewWrites(t *testing.T) {
 	}
 }
 
+// A value that is read before it is written is no dirty read, and has no age.
+func TestSentences_WrittenLater(t *testing.T) {
+	const early = "1.0 c1 n1 read x\n1.1 c1 ok 7\n"
+	for name, rest := range map[string]string{
+		"after a value recurs": "2.0 c2 n1 write x 1\n2.1 c2 ok\n3.0 c2 n1 write x 1\n3.1 c2 ok\n" +
+			"4.0 c2 n1 write x 7\n4.1 c2 ok",
+		"and read again": "2.0 c2 n1 write x 7\n2.1 c2 ok\n3.0 c1 n1 read x\n3.1 c1 ok 7",
+	} {
+		h := checkertest.Script(t, early+rest)
+		found := Checker{}.Check(t.Context(), h).Anomalies
+		if len(found) != 1 || found[0].Name != checker.NonLinearizable || checkertest.Truthful(h, found[0]) != nil {
+			t.Errorf("%s: %+v", name, found)
+		}
+	}
+}
+
 // Porcupine's logs are real runs of Jepsen, with five values and many time-outs.
 func TestSentences_JepsenRuns(t *testing.T) {
 	dir, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/anishathalye/porcupine").Output()

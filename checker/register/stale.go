@@ -1,6 +1,7 @@
 package register
 
 import (
+	"slices"
 	"sort"
 )
 
@@ -12,7 +13,13 @@ import (
 // that write.
 func (k *key) ages(s *valueChains) []int64 {
 	if s != nil {
-		return s.provenAt
+		ages := slices.Clone(s.provenAt)
+		for v, by := range s.writer {
+			if by != none && k.ops[by].call > ages[v] {
+				ages[v] = never // it was seen before it was written, which is an anomaly of its own
+			}
+		}
+		return ages
 	}
 	ages := make([]int64, k.values)
 	for v := range ages {
@@ -58,9 +65,6 @@ func (k *key) staleness(s *valueChains, f finals) []stale {
 		}
 		w := acked.earliestAfter(ages[v])
 		if s != nil {
-			if by := s.writer[v]; by != none && k.ops[by].call > ages[v] {
-				continue // it was seen before it was written, which is an anomaly of its own and gives it no age
-			}
 			w = k.earlier(w, s.goneAfter[v])
 		}
 		if w == none || k.ops[w].ret > r.call {

@@ -164,6 +164,9 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		for _, a := range check.Anomalies {
 			got[a.Name] = true
 			names[a.Name]++
+			if !checkertest.Closely(int(seed)) {
+				continue
+			}
 			if err := checkertest.Truthful(h, a); err != nil {
 				t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
 			}

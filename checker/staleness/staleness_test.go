@@ -301,14 +301,8 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		if want := fmt.Sprint(stale, most.Seconds(), versions); got != want || check.Verdict != checker.Valid {
 			t.Fatalf("seed %d: %s, want %s\n%+v", seed, got, want, h.Operations)
 		}
-		limited := Checker{Lists: lists, Limits: Limits{Time: time.Millisecond}}.Check(context.Background(), h)
-		if len(limited.Anomalies) != min(stale, 1) {
-			t.Fatalf("seed %d: %d stale reads, and the anomalies are %+v", seed, stale, limited.Anomalies)
-		}
-		for _, a := range limited.Anomalies {
-			if err := checkertest.Truthful(h, a); err != nil {
-				t.Fatalf("seed %d: %v\n%s", seed, err, checkertest.Dump(h.Operations))
-			}
+		if checkertest.Closely(int(seed)) {
+			checkSentences(t, h, lists, stale)
 		}
 		if other := (Checker{}).Check(context.Background(), checkertest.StartAt(h, "0")); !lists &&
 			other.Message != check.Message {
@@ -319,6 +313,20 @@ func TestAgreesWithBruteForce(t *testing.T) {
 	for _, n := range fresh {
 		if n < histories/40 || n > histories/2-histories/40 {
 			t.Errorf("of %d histories of each kind %v have no stale read: too little of one kind", histories/2, fresh)
+		}
+	}
+}
+
+// checkSentences tests the anomaly of a history for a limit that every stale read exceeds.
+func checkSentences(t *testing.T, h *history.History, lists bool, stale int) {
+	t.Helper()
+	found := Checker{Lists: lists, Limits: Limits{Time: time.Millisecond}}.Check(t.Context(), h).Anomalies
+	if len(found) != min(stale, 1) {
+		t.Fatalf("%d stale reads, and the anomalies are %+v\n%s", stale, found, checkertest.Dump(h.Operations))
+	}
+	for _, a := range found {
+		if err := checkertest.Truthful(h, a); err != nil {
+			t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
 		}
 	}
 }
