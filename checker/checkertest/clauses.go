@@ -180,7 +180,7 @@ func ofCollections() []clause {
 	overtaken := func(c claim) bool { return gives(c.c, c.v) && gives(c.a, c.u) && shows(c.f, c.v) }
 	goneOn := func(c claim) bool {
 		return lacksA(c) && shows(c.f, c.u) && slices.ContainsFunc(c.all, func(o *op) bool {
-			return creates(o, c.u) && !c.none(func(w *op) bool {
+			return creates(o, c.u) && c.byThen(o) && !c.none(func(w *op) bool {
 				return before(w, o) && (w == c.a || shows(w, given(c.a)[0]))
 			})
 		})

@@ -90,7 +90,7 @@ func (k *key) gaps() []gap {
 func (k *key) gap(v *view, t, last int32) (gap, bool) {
 	since := k.tokens[t].certainSince()
 	g := gap{read: v, token: t, after: none}
-	if since < k.appendCall(last) {
+	if call := k.appendCall(last); since < call && call < v.op.Return { // future reports a later append
 		g.after = last
 	}
 	if since < v.op.Call {
