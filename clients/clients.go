@@ -128,6 +128,9 @@ type Run struct {
 	// Report takes what casts doubt on the run. The verdict is unknown at best then. It may be called
 	// from any goroutine.
 	Report func(cluster.Incident)
+	// Consumers is true if the clients take messages from queues. Even an idle connection may then
+	// take some.
+	Consumers bool
 }
 
 // Session makes the clients of one run.

@@ -149,7 +149,7 @@ func (r *run) open(ctx context.Context) (err error) {
 // kept, it removes the cluster even after an error.
 func (r *run) record(ctx context.Context) (err error) {
 	r.session, err = clients.Start(r.s.Client.Options, clients.Run{
-		Dir: r.dir.Clients(), Report: r.clientIncident,
+		Dir: r.dir.Clients(), Report: r.clientIncident, Consumers: r.kind().Drains,
 	})
 	if err != nil {
 		return err

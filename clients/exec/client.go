@@ -44,7 +44,15 @@ func broke(format string, args ...any) error { return protocolError(fmt.Sprintf(
 func (c *client) Open(ctx context.Context) { c.failed = c.connect(ctx) }
 
 // Spares implements workload.Spared.
-func (c *client) Spares() int { return c.session.driver.spares() }
+func (c *client) Spares() int {
+	switch {
+	case c.session.driver.Spares != nil:
+		return *c.session.driver.Spares
+	case c.session.run.Consumers: // messages that a spare has fetched in advance would seem lost
+		return 0
+	}
+	return 1
+}
 
 // Spent implements workload.Spared.
 func (c *client) Spent() bool {

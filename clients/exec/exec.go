@@ -31,24 +31,18 @@ type Driver struct {
 	Env map[string]templates.Text `yaml:"env,omitempty"`
 	// Port is the name of the port that the program connects to.
 	Port string `yaml:"port,omitempty"`
-	// Spares is how many more programs wait for each client, already connected. nil: one.
+	// Spares is how many more programs wait for each client, already connected. nil: one, or none
+	// for consumers of queues.
 	Spares *int `yaml:"spares,omitempty"`
 }
 
 // mostSpares limits Driver.Spares.
 const mostSpares = 8
 
-func (d *Driver) spares() int {
-	if d.Spares == nil {
-		return 1
-	}
-	return *d.Spares
-}
-
 // CheckSpares reports a number of spares that is out of range.
 func (d *Driver) CheckSpares(doc *strictyaml.Document) {
-	if n := d.spares(); n < 0 || n > mostSpares {
-		doc.Errorf(fmt.Sprintf("write 0 to %d", mostSpares), []any{d.Spares, d}, "a client cannot have %d spares", n)
+	if n := d.Spares; n != nil && (*n < 0 || *n > mostSpares) {
+		doc.Errorf(fmt.Sprintf("write 0 to %d", mostSpares), []any{n, d}, "a client cannot have %d spares", *n)
 	}
 }
 
