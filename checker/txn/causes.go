@@ -166,7 +166,7 @@ type lastRead struct{ reader, version int32 }
 // anyway: those that the version or another of these writers depends on, and those that the client
 // depended on when it last read the key. The version that it read then stands for them.
 func (c *causes) addOverwrites(all []overwrite, reader int32, v view, last lastRead) []overwrite {
-	const mostKnown = 16 // each one makes the search slower
+	const mostKnown = 32 // each one makes the search slower
 	version, s := c.version(v), news{pasts: c.pasts, known: make([]past, 0, mostKnown)}
 	add := func(missed int32) {
 		if missed == none || missed == version || version != none && c.dependsOn(version, missed) {
@@ -184,7 +184,7 @@ func (c *causes) addOverwrites(all []overwrite, reader int32, v view, last lastR
 		add(last.version)
 	}
 	s.found = func(w position) { add(c.clients[w.client][w.nth-1]) }
-	s.search(int32(c.past[reader]), c.pasts.top, c.writers[v.key])
+	s.search(int32(c.past[reader]), 0, c.pasts.top, c.writers[v.key])
 	return all
 }
 

@@ -1,9 +1,6 @@
 package txn
 
-import (
-	"slices"
-	"sort"
-)
+import "sort"
 
 // past is a set of transactions that has the first ones of each client: a vector clock. A client
 // that times out goes on as a new one, so there may be thousands of clients, of which two pasts
@@ -48,6 +45,7 @@ func (p *pasts) bytes() uint64 { return uint64(p.nodes) * 4 << childBits }
 func (p *pasts) freeze() { p.frozen = p.nodes }
 
 // below returns the entry of a past that leads to a client: a count if shift is 0, else a node.
+// Above the top, that is the root.
 func (p *pasts) below(a past, client int32, shift int) int32 {
 	n := int32(a)
 	for at := p.top; at >= shift; at -= childBits {
@@ -119,23 +117,33 @@ type news struct {
 	found func(position) // it may add to known
 }
 
-// search looks at the given transactions, which are sorted and belong to node n. Of each client it
-// finds the last one in the node, unless a known past has it. It begins with the newest client.
-func (s *news) search(n int32, shift int, among []position) {
-	for len(among) > 0 {
-		client := among[len(among)-1].client
-		from := sort.Search(len(among), func(i int) bool { return among[i].client>>shift == client>>shift })
-		entry, its := s.node(n)[client>>shift&childMask], among[from:]
+// search looks for the given transactions, which are sorted, in node n, whose clients begin with
+// first. Of each client it finds the last one in the node, unless a known past has it. It begins
+// with the newest client.
+func (s *news) search(n, first int32, shift int, among []position) {
+	node, merged := s.node(n), 0
+	var known pastNode // the greatest counts of the known pasts, or the children that they share
+	for i := int32(childMask); i >= 0 && len(among) > 0; i-- {
+		for ; merged < len(s.known); merged++ {
+			for j, entry := range s.node(s.below(s.known[merged], first, shift+childBits)) {
+				if shift == 0 || entry == node[j] {
+					known[j] = max(known[j], entry)
+				}
+			}
+		}
+		if node[i] <= known[i] {
+			continue
+		}
+		client := first + i<<shift
+		from := sort.Search(len(among), func(j int) bool { return among[j].client >= client })
+		its := among[from:]
 		among = among[:from]
-		if entry == 0 || slices.ContainsFunc(s.known, func(a past) bool { return s.below(a, client, shift) == entry }) {
-			continue
-		}
 		if shift > 0 {
-			s.search(entry, shift-childBits, its)
+			s.search(node[i], client, shift-childBits, its)
 			continue
 		}
-		last := sort.Search(len(its), func(i int) bool { return its[i].nth > entry }) - 1
-		if last >= 0 && !slices.ContainsFunc(s.known, func(a past) bool { return s.has(a, its[last]) }) {
+		last := sort.Search(len(its), func(j int) bool { return its[j].client > client || its[j].nth > node[i] }) - 1
+		if last >= 0 && its[last].nth > known[i] {
 			s.found(its[last])
 		}
 	}
