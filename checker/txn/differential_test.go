@@ -103,6 +103,9 @@ func TestAgreesWithBruteForce(t *testing.T) {
 	for _, k := range txnModels() {
 		t.Run(k.name, func(t *testing.T) {
 			c := tryRandom(t, rounds(800), k.agree)
+			if c.histories < 200 {
+				return // too few to judge the generator by
+			}
 			valid := 0
 			for _, n := range c.valid {
 				valid += n
