@@ -58,6 +58,7 @@ result is a small scenario for "schism run", and a control: the same without the
 		"override a value in the scenario: --set workload.name=append; can be repeated")
 	flags.StringVar(&f.state.Variant, "variant", "", "the variant of the scenario, if it has variants")
 	flags.StringSliceVar(&f.state.Without, "without", nil, "faults to exclude: power-loss,clock")
+	flags.StringSliceVar(&f.state.With, "with", nil, "faults to add, which few systems promise to survive: corrupt")
 	flags.IntVar(&f.options.Jobs, "jobs", 0,
 		"how many scenarios run at the same time (default: 2 per CPU with child processes, else 1 per CPU)")
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,
@@ -151,7 +152,7 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 		return nil, errors.New("name either a scenario or, with --resume, the directory of a hunt")
 	}
 	if f.resume != "" {
-		for _, name := range []string{"runtime", "context", "store", "seed", "set", "variant", "without"} {
+		for _, name := range []string{"runtime", "context", "store", "seed", "set", "variant", "with", "without"} {
 			if cmd.Flags().Changed(name) {
 				return nil, fmt.Errorf("a hunt goes on as it began, so --resume cannot change --%s: "+
 					"leave that out, or start a new hunt", name)

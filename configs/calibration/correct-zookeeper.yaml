@@ -24,4 +24,4 @@ cluster:
   ready: {command: bash /etc/mode.sh, within: 2m}
   leader: sh -c 'bash /etc/mode.sh | grep -q leader && echo {{.Node}}'
 client: {exec: /usr/bin/python3 zookeeper.py}
-workload: {name: register, clients: 9}
+workload: {name: register, clients: 6, rate: 50/s, timeout: 2s}

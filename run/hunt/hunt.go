@@ -71,7 +71,7 @@ type player func(ctx context.Context, s *scenario.Scenario, dir string, on *reus
 func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error {
 	s, err := survey(Base{
 		Path: state.File, Text: []byte(state.Text), Variant: state.Variant, Set: state.Set, Runtime: on,
-		Without: state.Without, Flat: o.Flat,
+		Without: state.Without, With: state.With, Flat: o.Flat,
 	})
 	if err != nil {
 		return err

@@ -25,6 +25,7 @@ type Base struct {
 	Set     []string // values that replace those of the file
 	Runtime cluster.Runtime
 	Without []string // kinds of faults that the hunt leaves out
+	With    []string // kinds of faults that it uses only on request
 	Flat    bool     // no fault strikes during another one
 }
 
@@ -47,11 +48,21 @@ type space struct {
 var fresh = []string{"nemesis=[]", "require={}", "expect={verdict: valid}", "workload.duration=10m",
 	"workload.stop=after-faults"}
 
+// onRequest are faults that most correct systems do not promise to survive. Corrupt passes the
+// checksum of TCP, and without TLS it crashes etcd and makes ZooKeeper's servers diverge.
+var onRequest = []string{"corrupt"}
+
 // survey finds out what can vary, by asking scenario.Parse about each setting and each fault.
 func survey(b Base) (*space, error) {
 	for _, name := range b.Without {
 		if known := nemesis.KindNames(); !slices.Contains(known, name) {
 			return nil, fmt.Errorf("--without %s: there is no such fault: %s", name, strictyaml.DidYouMean(name, known))
+		}
+	}
+	for _, name := range b.With {
+		if !slices.Contains(onRequest, name) {
+			return nil, fmt.Errorf("--with %s: only %s can be added; a hunt uses its other faults by default",
+				name, strings.Join(onRequest, ", "))
 		}
 	}
 	s := &space{base: b}
@@ -86,7 +97,8 @@ func survey(b Base) (*space, error) {
 	}
 	s.leads = slices.Contains(s.selectors, nemesis.Leader)
 	for _, kind := range nemesis.Kinds() {
-		if kind.Form.Text != "" && !slices.Contains(b.Without, kind.Name) {
+		wanted := !slices.Contains(onRequest, kind.Name) || slices.Contains(b.With, kind.Name)
+		if kind.Form.Text != "" && wanted && !slices.Contains(b.Without, kind.Name) {
 			s.add(kind)
 		}
 	}

@@ -190,3 +190,17 @@ func TestDraw_Succession(t *testing.T) {
 		t.Errorf("%d of 200 flat runs have a fault inside another one", runs)
 	}
 }
+
+func TestSurvey_CorruptOnRequest(t *testing.T) {
+	for _, with := range [][]string{nil, {"corrupt"}, {"kill"}} {
+		s, err := survey(Base{Path: "store.yaml", Text: []byte("name: store"), Runtime: process.Runtime{}, With: with})
+		if refused := slices.Contains(with, "kill"); refused != (err != nil) {
+			t.Errorf("with %v: %v", with, err)
+		} else if !refused {
+			used := slices.ContainsFunc(s.kinds, func(k nemesis.Kind) bool { return k.Name == "corrupt" })
+			if used != (with != nil) {
+				t.Errorf("with %v, the hunt uses corrupt: %v", with, used)
+			}
+		}
+	}
+}

@@ -20,6 +20,7 @@ type State struct {
 	Variant string   `json:"variant,omitempty"`
 	Set     []string `json:"set,omitempty"`
 	Without []string `json:"without,omitempty"`
+	With    []string `json:"with,omitempty"`
 	Runtime string   `json:"runtime"`
 	Context string   `json:"context,omitempty"` // of kubectl
 	Seed    uint64   `json:"seed"`
