@@ -2,4 +2,4 @@
 name: correct-etcd
 description: The newest etcd with its default settings, from which a hunt starts.
 cluster: {runtime: docker, system: etcd, version: 3.7.5}
-workload: {clients: 20, rate: 150/s}
+workload: {clients: 20, rate: 150/s, duration: 5s}

@@ -8,4 +8,4 @@ cluster:
   options: {synchronous: true}
 client:
   options: {isolation: serializable, reads: primary}
-workload: {clients: 9, rate: 100/s}
+workload: {clients: 9, rate: 100/s, duration: 5s}

@@ -1,5 +1,8 @@
-# For `schism hunt correct-zookeeper`, which must find nothing. docs/measurements.md has the results.
-# ZooKeeper's reads may be stale, so the client writes before each one. It needs Python's kazoo.
+# For `schism hunt correct-zookeeper --variant control`, which must find nothing. ZooKeeper's reads
+# may be stale, so the client writes before each one. It needs Python's kazoo.
+#
+# With its default settings, ZooKeeper does not survive a power loss soon after its first start: it
+# does not fsync its first snapshot, and refuses to start without one. The control trusts the log.
 name: correct-zookeeper
 description: ZooKeeper with a write before each read, from which a hunt starts.
 cluster:
@@ -24,4 +27,11 @@ cluster:
   ready: {command: bash /etc/mode.sh, within: 2m}
   leader: sh -c 'bash /etc/mode.sh | grep -q leader && echo {{.Node}}'
 client: {exec: /usr/bin/python3 zookeeper.py}
-workload: {name: register, clients: 6, rate: 50/s, timeout: 2s}
+workload: {name: register, clients: 6, rate: 50/s, timeout: 2s, duration: 5m, stop: after-faults}
+nemesis:
+  - {at: 2s, for: 1s, power-loss: all}
+variants:
+  anomaly:
+    expect: {verdict: invalid, anomalies: [crashed-node]}
+  control:
+    cluster: {env: {JAVA_TOOL_OPTIONS: -Dzookeeper.snapshot.trust.empty=true}}

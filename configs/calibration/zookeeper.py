@@ -9,7 +9,7 @@ from kazoo.exceptions import BadVersionError, NodeExistsError, NoNodeError  # ty
 
 def read(zk: KazooClient, path: str) -> tuple[Any, int]:
     """Return the value and its version. The write before it brings this server up to date."""
-    zk.set("/", b"")
+    zk.set("/barrier", b"")
     try:
         data, stat = zk.get(path)
     except NoNodeError:
@@ -47,7 +47,9 @@ def serve() -> None:
         try:
             if request["f"] == "open":
                 zk.start(timeout=2)
-            elif request["f"] != "setup":
+            elif request["f"] == "setup":
+                zk.ensure_path("/barrier")
+            else:
                 answer = do(zk, request["f"], "/" + request["key"], request["value"])
         except Exception as e:
             answer = {"type": "fail" if request["f"] == "open" else "info", "error": repr(e)}
