@@ -41,7 +41,8 @@ func (r *Runtime) command(ctx context.Context, env []string, stdin io.Reader, lo
 	if err == nil {
 		return nil
 	}
-	lines, shown := strings.FieldsFunc(strings.TrimSpace(said.String()), isLineEnd), 1
+	plain := noise.ReplaceAllString(said.String(), "")
+	lines, shown := strings.FieldsFunc(strings.TrimSpace(plain), isLineEnd), 1
 	if slices.Contains(args, "build") {
 		shown = 16 // they have the step that failed
 	}
@@ -105,8 +106,9 @@ func (r *Runtime) importImage(ctx context.Context, name string, content io.Reade
 		image.ImportOptions{Changes: []string{"LABEL " + labelImage + "=image"}}))
 }
 
-// colour matches the codes that the engine puts around the standard error of a build.
-var colour = regexp.MustCompile("\x1b\\[[0-9;]*m")
+// noise matches what would hide the cause of a failed build: the colour codes around its standard
+// error, and the paragraph that deprecates the old builder.
+var noise = regexp.MustCompile(`\x1b\[[0-9;]*m|(?m)^DEPRECATED: .*\n(?: +.*\n)*`)
 
 // progress reads the engine's output while it works. An error in it comes with status 200. It is
 // returned with the last lines before it. Engines have two fields for it: `error` is deprecated.
@@ -136,7 +138,7 @@ func progress(answer io.ReadCloser, err error) error {
 			return fmt.Errorf("%s; the last lines of the engine's output:%s", strings.TrimSpace(line.Error),
 				cluster.LastLines(log, 0, log.Size()))
 		}
-		output.WriteString(colour.ReplaceAllString(line.Stream, ""))
+		output.WriteString(noise.ReplaceAllString(line.Stream, ""))
 		if line.Status != "" {
 			output.WriteString(line.Status + "\n")
 		}
