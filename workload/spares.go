@@ -17,7 +17,7 @@ type Spared interface {
 	Spent() bool
 }
 
-// spares are the clients that wait for their turn. Their number is constant: whoever takes one
+// spares are the clients that wait for their turn. Their number is constant: taking one
 // starts the next.
 type spares struct {
 	mu     sync.Mutex
