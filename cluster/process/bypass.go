@@ -14,7 +14,7 @@ import (
 	"schism/cluster"
 )
 
-// detours finds out who really talks to whom, by looking at the sockets of the nodes while a link
+// detours finds out which nodes talk directly, by looking at the sockets of the nodes while a link
 // has a fault. It forgets nothing: a node that knows another way can take it at any time.
 type detours struct {
 	cut, impaired atomic.Bool

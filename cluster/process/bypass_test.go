@@ -15,7 +15,7 @@ import (
 )
 
 // Talker is a node that listens for peers over TCP, UDP and a Unix socket. Each client sends it an
-// order whom to talk to: "tcp 127.0.0.1:1234 keep", or how long each of many connections lasts.
+// order for its connections: "tcp 127.0.0.1:1234 keep", or how long each of many lasts.
 // TestMain calls it.
 func Talker(client, peer string) {
 	for network, address := range map[string]string{"tcp": peer, "unix": "@" + peer, "tcp4": ":0"} {
