@@ -88,3 +88,23 @@ func TestCheck_Early(t *testing.T) {
 		})
 	}
 }
+
+// The summary counts the keys of the worst verdict, and names the invalid ones.
+func TestSentence(t *testing.T) {
+	const valid, invalid, unknown = checker.Valid, checker.Invalid, checker.Unknown
+	for want, verdicts := range map[string][]checker.Verdict{
+		"The history has no operations on any key.":                            nil,
+		"Every operation on 2 keys fits one order that a single thing allows.": {valid, valid},
+		"1 key of 3 is not linearizable: y.":                                   {unknown, invalid, valid},
+		"2 keys of 3 are not linearizable: x, z.":                              {invalid, valid, invalid},
+		"2 of 3 keys could not be decided: x, z.":                              {unknown, valid, unknown},
+	} {
+		var keys []checker.KeyCheck
+		for i, v := range verdicts {
+			keys = append(keys, checker.KeyCheck{Key: "xyz"[i : i+1], Verdict: v})
+		}
+		if got := sentence("thing", keys); !strings.HasPrefix(got, want) {
+			t.Errorf("%v: %q, want %q", verdicts, got, want)
+		}
+	}
+}

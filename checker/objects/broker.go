@@ -67,7 +67,7 @@ type brokerKey struct {
 	*judgement
 	acknowledged int // messages
 	unseen       int // acknowledged messages that no answer shows
-	again        int // dequeues beyond the first of each acknowledged message
+	again        int // dequeues beyond the first of each message
 }
 
 // Decide implements engine.Key.
@@ -141,15 +141,20 @@ func (b *brokerKey) undelivered(by int64) (missing []int32) {
 	slices.SortFunc(byValue, func(i, j int32) int {
 		return cmp.Or(cmp.Compare(k.ops[i].value, k.ops[j].value), cmp.Compare(event(j), event(i)))
 	})
-	value, free := int32(none), 0 // dequeues that no later message needs
+	// free are the dequeues that no later acknowledged message needs, and extra those that no later
+	// message explains.
+	value, free, extra := int32(none), 0, 0
 	for _, i := range byValue {
 		o := &k.ops[i]
 		if o.value != value {
-			value, b.again, free = o.value, b.again+free, 0
+			value, b.again, free, extra = o.value, b.again+extra, 0, 0
+		}
+		if o.kind == queueEnqueue {
+			extra = max(0, extra-1)
 		}
 		switch {
 		case o.kind == queueDequeue:
-			free++
+			free, extra = free+1, extra+1
 		case o.ret >= by: // or unknown
 		case free > 0:
 			free--
@@ -159,7 +164,7 @@ func (b *brokerKey) undelivered(by int64) (missing []int32) {
 			b.acknowledged++
 		}
 	}
-	b.again += free
+	b.again += extra
 	slices.SortFunc(missing, func(i, j int32) int { return cmp.Compare(k.ops[i].ret, k.ops[j].ret) })
 	return missing
 }

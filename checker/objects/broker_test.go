@@ -1,6 +1,7 @@
 package objects
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -71,6 +72,27 @@ func undelivered(sent, taken []history.Operation) int {
 	return least
 }
 
+// brokerSummary returns the summary of a valid history.
+func brokerSummary(ops []history.Operation) string {
+	var acknowledged, sent, taken []history.Operation
+	for _, o := range ops {
+		switch {
+		case o.F == history.Enqueue && o.Outcome == history.OK:
+			acknowledged, sent = append(acknowledged, o), append(sent, o)
+		case o.F == history.Enqueue && o.Outcome == history.Info:
+			sent = append(sent, o)
+		case o.F == history.Dequeue && o.Outcome == history.OK && string(o.Output) != "null":
+			taken = append(taken, o)
+		}
+	}
+	all, again := checker.ShowCount(len(acknowledged), "acknowledged message"), len(taken)-len(sent)+undelivered(sent, taken)
+	if unseen := undelivered(acknowledged, taken); unseen > 0 {
+		return fmt.Sprintf("%d of %s came out, and %d came out again. Dequeues without an answer may have taken the others.",
+			len(acknowledged)-unseen, all, again)
+	}
+	return fmt.Sprintf("All of %s came out, and %d came out again.", all, again)
+}
+
 // TestBroker_Agrees compares the check with brokerReference on random small histories. Whatever a
 // first-in, first-out queue may do, a broker may do too.
 func TestBroker_Agrees(t *testing.T) {
@@ -91,14 +113,18 @@ func TestBroker_Agrees(t *testing.T) {
 		if check.Verdict == checker.Invalid && Queue(checker.Limits{}).Check(t.Context(), h).Verdict == checker.Valid {
 			t.Fatalf("a correct queue is refused: %+v\n%s", check.Anomalies, checkertest.Dump(ops))
 		}
+		if want := brokerSummary(ops); check.Verdict == checker.Valid && check.Message != want {
+			t.Fatalf("%q, want %q\n%s", check.Message, want, checkertest.Dump(ops))
+		}
 		verdicts[check.Verdict]++
 		for _, a := range check.Anomalies {
 			names[a.Name]++
 			if !checkertest.Closely(round) {
 				continue
 			}
-			if err := checkertest.Truthful(h, a); err != nil {
-				t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
+			breaks := func(h *history.History) bool { return brokerReference(h.Operations) == checker.Invalid }
+			if err := checkertest.Proves(h, a, breaks); err != nil {
+				t.Fatal(err)
 			}
 		}
 	}

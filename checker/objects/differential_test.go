@@ -23,7 +23,8 @@ func TestEveryWayAgrees(t *testing.T) { checkertest.Agree(t, kinds()) }
 
 func FuzzEveryWayAgrees(f *testing.F) { checkertest.Fuzz(f, kinds()) }
 
-// ofTransactions matches the sentences of package txn, which number their transactions.
+// ofTransactions matches the sentences of package txn, which number their transactions. That
+// package tests them, also as they come out of this one.
 var ofTransactions = regexp.MustCompile(`\bT\d`)
 
 func kinds() (all []checkertest.Kind) {

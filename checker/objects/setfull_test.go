@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/checker/checkertest"
@@ -86,6 +87,33 @@ func setFullReference(ops []history.Operation) (verdict checker.Verdict, stale i
 	return checker.Valid, stale
 }
 
+func breaksSetFull(h *history.History) bool {
+	verdict, _ := setFullReference(h.Operations)
+	return verdict == checker.Invalid
+}
+
+// setFullSummary returns the summary of a valid history.
+func setFullSummary(ops []history.Operation, stale int) string {
+	ok := slices.DeleteFunc(slices.Clone(ops), func(o history.Operation) bool { return o.Outcome != history.OK })
+	adds := slices.DeleteFunc(slices.Clone(ops), func(o history.Operation) bool { return o.F != history.Add })
+	seen, longest := 0, time.Duration(0)
+	for _, v := range everyElement(adds) {
+		shows := func(o history.Operation) bool { return o.F == history.Read && slices.Contains(parsed(o), v) }
+		if slices.ContainsFunc(ok, shows) {
+			seen++
+		}
+		for _, known := range ok {
+			for _, r := range ok {
+				if (shows(known) || string(known.Input) == v) && r.F == history.Read && !shows(r) {
+					longest = max(longest, r.CallTime-known.ReturnTime)
+				}
+			}
+		}
+	}
+	return fmt.Sprintf("None of %d elements that were acknowledged or seen is lost; %d were missing for a while, the "+
+		"longest for %.3f s.", seen, stale, longest.Seconds())
+}
+
 // vacuous reports whether no element had to be seen.
 func vacuous(ops []history.Operation) bool {
 	return !slices.ContainsFunc(ops, func(o history.Operation) bool {
@@ -115,14 +143,17 @@ func TestSetFull_Agrees(t *testing.T) {
 			t.Fatalf("by the definition %v with %d stale elements, by the check %+v\n%s", want, stale, check,
 				checkertest.Dump(ops))
 		}
+		if summary := setFullSummary(ops, stale); want == checker.Valid && check.Message != summary {
+			t.Fatalf("%q, want %q\n%s", check.Message, summary, checkertest.Dump(ops))
+		}
 		verdicts[want]++
 		for _, a := range check.Anomalies {
 			names[a.Name]++
 			if !checkertest.Closely(round) {
 				continue
 			}
-			if err := checkertest.Truthful(h, a); err != nil {
-				t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
+			if err := checkertest.Proves(h, a, breaksSetFull); err != nil {
+				t.Fatal(err)
 			}
 		}
 	}

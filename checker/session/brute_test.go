@@ -167,8 +167,9 @@ func TestAgreesWithBruteForce(t *testing.T) {
 			if !checkertest.Closely(int(seed)) {
 				continue
 			}
-			if err := checkertest.Truthful(h, a); err != nil {
-				t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
+			breaks := func(h *history.History) bool { return lists && bruteLists(h)[a.Name] || !lists && !bruteRegisters(h) }
+			if err := checkertest.Proves(h, a, breaks); err != nil {
+				t.Fatal(err)
 			}
 		}
 		if check.Verdict == checker.Unknown {

@@ -34,7 +34,9 @@ type write struct {
 type seen struct {
 	upTo int64
 	op   *history.Operation
-	by   *history.Operation // for a register: the operation that returned at upTo; nil for the initial value
+	// For a register: the operation that returned at upTo, and the write of the value. Both are nil for
+	// the initial value.
+	by, writer *history.Operation
 }
 
 func measure(ctx context.Context, k *checker.Key, asLists bool) (measured, string) {
@@ -79,7 +81,7 @@ func (l *timeline) measure(ctx context.Context) (m measured, problem string) {
 		}
 		missed := l.writes[first[from]].op
 		// The clocks may show the opposite order.
-		m.take(staleRead{read: r.op, missed: missed, older: r.by, time: max(r.op.CallTime-missed.ReturnTime, 0),
+		m.take(staleRead{seen: r, missed: missed, time: max(r.op.CallTime-missed.ReturnTime, 0),
 			versions: n - acked.below(from)})
 	}
 	return m, ""
@@ -104,8 +106,8 @@ func (c counter) below(at int) (n int) {
 
 // registers reads the operations on a register.
 func registers(k *checker.Key) (*timeline, string) {
-	since := map[string]seen{string(k.Initial): {upTo: -1}} // by value: the first event at which it was certainly there
-	written := map[string]int64{string(k.Initial): -1}      // by value: the call of its write
+	since := map[string]seen{string(k.Initial): {upTo: -1}}          // by value: when it was certainly there
+	written := map[string]*history.Operation{string(k.Initial): nil} // by value: its write
 	l := new(timeline)
 	for _, o := range k.Ops {
 		value, writes, err := checker.Written(o)
@@ -118,7 +120,7 @@ func registers(k *checker.Key) (*timeline, string) {
 				return nil, fmt.Sprintf("event %d writes %s again: the check needs unique values",
 					o.Call, checker.ShowValue(value))
 			}
-			written[text] = o.Call
+			written[text] = o
 			if o.Outcome == history.OK {
 				earliest(since, text, o)
 				l.writes = append(l.writes, write{o.Call, o})
@@ -128,7 +130,7 @@ func registers(k *checker.Key) (*timeline, string) {
 	var reads []*history.Operation // of values whose write had begun: the others have no age
 	for _, o := range k.Ops {
 		if value, saw := checker.Shown(o); saw {
-			if call, is := written[history.Text(value)]; is && call < o.Return {
+			if w, is := written[history.Text(value)]; is && (w == nil || w.Call < o.Return) {
 				earliest(since, history.Text(value), o)
 				reads = append(reads, o)
 			}
@@ -137,7 +139,7 @@ func registers(k *checker.Key) (*timeline, string) {
 	for _, o := range reads {
 		value, _ := checker.Shown(o)
 		first := since[history.Text(value)]
-		l.reads = append(l.reads, seen{first.upTo, o, first.by})
+		l.reads = append(l.reads, seen{first.upTo, o, first.by, written[history.Text(value)]})
 	}
 	return l, ""
 }

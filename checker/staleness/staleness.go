@@ -14,6 +14,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"schism/checker"
@@ -80,9 +81,8 @@ type measured struct {
 
 // staleRead is one stale read.
 type staleRead struct {
-	read     *history.Operation
+	seen
 	missed   *history.Operation // the newer write that was acknowledged first
-	older    *history.Operation // shows that the value was there before that write began; may be nil
 	time     time.Duration
 	versions int
 }
@@ -132,13 +132,14 @@ func (l Limits) String() string {
 }
 
 func (l Limits) anomaly(h *history.History, k *checker.Key, worst *staleRead) checker.Anomaly {
-	r, w := worst.read, worst.missed
+	r, w := worst.op, worst.missed
 	ops := []int64{w.Call, r.Call}
-	if worst.older != nil {
-		ops = append([]int64{worst.older.Call}, ops...)
+	if worst.by != nil {
+		ops = append(ops, worst.by.Call, worst.writer.Call)
 	}
+	slices.Sort(ops)
 	return checker.Anomaly{
-		Name: checker.StaleRead, Key: k.Name, Focus: r.Call, Ops: ops, Faults: checker.FaultsAt(h, r),
+		Name: checker.StaleRead, Key: k.Name, Focus: r.Call, Ops: slices.Compact(ops), Faults: checker.FaultsAt(h, r),
 		Message: fmt.Sprintf("Stale read: client %v read %s%s at %s and got a value that was %s and %s old, although the "+
 			"limit is %s.",
 			r.Process, checker.ShowKey(k.Name), checker.ShowPlace("from", r), checker.ShowTime(r.CallTime),

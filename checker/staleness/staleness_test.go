@@ -302,7 +302,7 @@ func TestAgreesWithBruteForce(t *testing.T) {
 			t.Fatalf("seed %d: %s, want %s\n%+v", seed, got, want, h.Operations)
 		}
 		if checkertest.Closely(int(seed)) {
-			checkSentences(t, h, lists, stale)
+			checkSentences(t, h, lists, brute)
 		}
 		if other := (Checker{}).Check(context.Background(), checkertest.StartAt(h, "0")); !lists &&
 			other.Message != check.Message {
@@ -317,16 +317,38 @@ func TestAgreesWithBruteForce(t *testing.T) {
 	}
 }
 
-// checkSentences tests the anomaly of a history for a limit that every stale read exceeds.
-func checkSentences(t *testing.T, h *history.History, lists bool, stale int) {
+// checkSentences tests the summary and the anomaly of a history, for a limit that every stale read exceeds.
+func checkSentences(t *testing.T, h *history.History, lists bool,
+	brute func(*history.History) (int, time.Duration, int)) {
 	t.Helper()
-	found := Checker{Lists: lists, Limits: Limits{Time: time.Millisecond}}.Check(t.Context(), h).Anomalies
+	stale, most, old := brute(h)
+	check := Checker{Lists: lists, Limits: Limits{Time: time.Millisecond}}.Check(t.Context(), h)
+	reads := 0 // without those of values that were not written by then
+	for _, r := range h.Operations {
+		value, is := checkertest.ReadValue(&r)
+		if is && (lists || history.IsNil(value) || slices.ContainsFunc(h.Operations, func(w history.Operation) bool {
+			wrote, writes := checkertest.WrittenValue(&w)
+			return writes && w.Outcome != history.Fail && string(wrote) == string(value) && w.Call < r.Return
+		})) {
+			reads++
+		}
+	}
+	want := fmt.Sprintf("Reads were at most %s stale and %s old; %d of %d were stale. The limit is 1 ms.",
+		checker.ShowSpan(most), versions(old), stale, reads)
+	if stale == 0 {
+		want = "No read was stale."
+	}
+	if check.Message != want {
+		t.Fatalf("%q, want %q\n%s", check.Message, want, checkertest.Dump(h.Operations))
+	}
+	found := check.Anomalies
 	if len(found) != min(stale, 1) {
 		t.Fatalf("%d stale reads, and the anomalies are %+v\n%s", stale, found, checkertest.Dump(h.Operations))
 	}
 	for _, a := range found {
-		if err := checkertest.Truthful(h, a); err != nil {
-			t.Fatalf("%v\n%s", err, checkertest.Dump(h.Operations))
+		breaks := func(h *history.History) bool { stale, _, _ := brute(h); return stale > 0 }
+		if err := checkertest.Proves(h, a, breaks); err != nil {
+			t.Fatal(err)
 		}
 	}
 }

@@ -197,7 +197,31 @@ func (k *txnModel) judge(ops []history.Operation, l Level, c *statistics) (check
 			return check, err
 		}
 	}
+	if want := summary(ops, l, check.Anomalies); check.Message != want {
+		return check, fmt.Errorf("the summary is %q, want %q", check.Message, want)
+	}
 	return check, nil
+}
+
+// summary returns the summary of a check that has found these anomalies.
+func summary(ops []history.Operation, l Level, found []checker.Anomaly) string {
+	names, keys := make(map[string]bool), make(map[string]bool)
+	for _, a := range found {
+		names[a.Name] = true
+	}
+	if len(names) > 0 {
+		return fmt.Sprintf("The transactions are not %s: %s.", l.Isolation, checker.ShowList(slices.Sorted(maps.Keys(names))))
+	}
+	_, all := refTxns(ops)
+	for _, d := range all {
+		for _, m := range d.steps {
+			if m.writes || d.ok() { // a read without an answer saw no key
+				keys[m.key] = true
+			}
+		}
+	}
+	return fmt.Sprintf("The history is %s. It has %s on %s.", l.Isolation, checker.ShowCount(len(ops), "transaction"),
+		checker.ShowCount(len(keys), "key"))
 }
 
 // checkInitialValues judges the same history with other initial values of the registers: 0, which

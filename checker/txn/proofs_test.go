@@ -17,19 +17,21 @@ func (k *txnModel) checkAnomaly(ops []history.Operation, l Level, a checker.Anom
 	c.names[a.Name]++
 	c.longest = max(c.longest, len(a.Ops))
 	proof := k.alone(ops, a)
-	err := checkSentences(ops, l, a, c.forms)
+	rule, err := reasons(l)[a.Proof], checkSentences(ops, l, a, c.forms)
 	switch {
 	case len(proof) != len(a.Ops) || !slices.Contains(a.Ops, a.Focus):
 		err = fmt.Errorf("it names missing operations, or the focus %d is not among them", a.Focus)
 	case !l.Forbidden(a.Name):
 		err = errors.New("the level does not forbid it")
-	case a.Proof == "" || strings.Contains(a.Proof, "%!"):
-		err = errors.New("words are missing")
+	case rule == "":
+		err = errors.New("its reason is unknown, or the level does not promise it")
 	case len(proof) > 7: // too long for the reference checker
 	case k.reference(proof, l.Isolation):
 		err = errors.New("alone, its operations prove nothing")
 	case k.reference(proof, claimedLevel(l, a)):
-		err = fmt.Errorf("its operations satisfy %s, so its name or its reason is false", claimedLevel(l, a))
+		err = fmt.Errorf("its operations satisfy %s, so its name is false", claimedLevel(l, a))
+	case k.reference(proof, rule):
+		err = fmt.Errorf("its operations satisfy %s, so they do not break the rule that its reason names", rule)
 	case len(ops) <= 7 && k.reference(amongOthers(ops, a), l.Isolation):
 		err = errors.New("the other transactions can explain it")
 	}
@@ -39,7 +41,48 @@ func (k *txnModel) checkAnomaly(ops []history.Operation, l Level, a checker.Anom
 	return nil
 }
 
-// claimedLevel returns the weakest level that a proof violates if its name and its reason are true.
+// reasons has each reason that a proof may give at a level, with the weakest level that promises it.
+func reasons(l Level) map[string]Isolation {
+	const (
+		cycle   = "each of these comes before the next, and the last before the first. No order explains that"
+		noOrder = "no order of the transactions%s explains what these saw, whatever the others did."
+	)
+	serial := map[Order]Isolation{NoOrder: Serializable, SessionOrder: StrongSessionSerializable,
+		RealTime: StrictSerializable}[l.Order]
+	all := map[string]Isolation{
+		"a list contains only what transactions appended to it.":                         ReadUncommitted,
+		"a register contains only what transactions wrote to it.":                        ReadUncommitted,
+		"an append takes effect at most once, even if its client sends it again.":        ReadUncommitted,
+		"a transaction sees its own writes.":                                             ReadUncommitted,
+		"a transaction does not see its own later writes.":                               ReadUncommitted,
+		"the appends of a transaction to a list keep their order.":                       ReadCommitted,
+		"until a transaction ends, no other one may write to a key that it has written.": ReadCommitted,
+		"the writes of an aborted transaction must never be visible.":                    ReadCommitted,
+		"all appends of a transaction become visible at once.":                           ReadCommitted,
+		"only the last write of a transaction to a register becomes visible.":            ReadCommitted,
+		"what a transaction read does not change until it ends.":                         RepeatableRead,
+		"if two transactions replace the same version, one of them ignores the other.":   SnapshotIsolation,
+		"a list only grows at its end, so of two reads the shorter one must be a prefix of the " +
+			"longer one.": ReadCommitted,
+		cycle + ".": serial,
+		cycle + ", and snapshots do not explain it either, because no two transactions in a row missed a " +
+			"write.": l.withSnapshots(),
+		fmt.Sprintf(noOrder, map[Order]string{SessionOrder: " that keeps the order of each client",
+			RealTime: " that keeps real time"}[l.Order]): serial,
+	}
+	if to, ordered := map[Order]string{SessionOrder: " to the same client", RealTime: ""}[l.Order]; ordered {
+		all["a read shows every append that was acknowledged"+to+" before it began."] = l.withSnapshots()
+		all["a list that shows an element shows every append that was acknowledged"+to+" before that one began."] =
+			l.withSnapshots()
+	}
+	if l.causal() {
+		all["a transaction sees all that it depends on: the earlier ones of its client, those whose writes it read, and "+
+			"what these saw. No order of the writes then explains these reads, whatever the others did."] = l.Isolation
+	}
+	return all
+}
+
+// claimedLevel returns the weakest level that a proof violates if its name is true.
 func claimedLevel(l Level, a checker.Anomaly) Isolation {
 	switch {
 	case a.Name == checker.DirtyRead, a.Name == checker.DuplicateApply:
@@ -48,8 +91,6 @@ func claimedLevel(l Level, a checker.Anomaly) Isolation {
 		return ReadCommitted
 	case a.Name == checker.LostUpdate:
 		return SnapshotIsolation
-	case strings.HasPrefix(a.Proof, "no order of the transactions explains"):
-		return Serializable
 	case a.Name == checker.GSingle, a.Name == checker.GNonadjacent:
 		return l.withSnapshots()
 	}
