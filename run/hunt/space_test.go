@@ -204,3 +204,24 @@ func TestSurvey_CorruptOnRequest(t *testing.T) {
 		}
 	}
 }
+
+// A hunt leaves out what it has learned to avoid, and keeps to the load that the system takes.
+func TestDraw_Lessons(t *testing.T) {
+	s := surveyed(t, store)
+	has := func(kind string) func(*scenario.Scenario) bool {
+		return func(one *scenario.Scenario) (found bool) {
+			one.Nemesis.Each(func(step *nemesis.Step) { found = found || step.Fault != nil && step.Fault.Kind() == kind })
+			return found
+		}
+	}
+	l := lessons{rate: 40, set: []string{"workload.timeout=9s"}, without: []string{"kill"}, avoid: has("partition")}
+	for n := range 12 {
+		one, err := s.drawWith(l, 1, n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if w := one.Workload; has("kill")(one) || has("partition")(one) || w.Rate != 40 || w.Timeout.Seconds() < 9 {
+			t.Errorf("run %d has %v and %+v", n, one.Nemesis, w)
+		}
+	}
+}
