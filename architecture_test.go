@@ -23,6 +23,8 @@ var imports = []struct {
 	{"schism/clock", []string{}},
 	{"schism/internal/testenv", []string{}},
 	{"schism/internal/nodeset", []string{}},
+	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
+	{"schism/internal/waiting", []string{}},
 	{"schism/history/...", []string{"schism/history"}},
 	{"schism/configs/...", []string{}},
 	{"schism/cluster", []string{}},
@@ -98,6 +100,9 @@ var imports = []struct {
 	}},
 }
 
+// speech has the packages that any part of the tester may import, to say what goes on.
+var speech = []string{"schism/internal/reasons", "schism/internal/waiting"}
+
 // The core is a pure function of its inputs: no clock, no disk, no network.
 var pure = map[string][]string{
 	"schism/targetnode/lease": {"time", "net", "os", "io/fs", "sync", "syscall", "log", "log/slog"},
@@ -169,6 +174,9 @@ func TestImportRules(t *testing.T) {
 				t.Errorf("%s imports %s: %s must stay pure", src.path, path, src.pkg)
 			}
 			if path != "schism" && !strings.HasPrefix(path, "schism/") {
+				continue
+			}
+			if slices.Contains(speech, path) && !matches("schism/targetnode/...", src.pkg) {
 				continue
 			}
 			if !slices.ContainsFunc(imports[rule].may, func(p string) bool { return matches(p, path) }) {

@@ -26,7 +26,7 @@ bare() { # bare COMMAND: installs schism in a Debian without anything else
 
 clone() { # as from any Git URL
   git clone --quiet . "$work/clone"
-  (cd "$work/clone" && GOBIN=$work/bin go install ./cmd/schism)
+  (cd "$work/clone" && CGO_ENABLED=0 GOBIN=$work/bin go install ./cmd/schism)
   mkdir "$work/empty"
   (cd "$work/empty" && "$work/bin/schism" run stale-read-local)
 }

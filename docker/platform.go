@@ -12,6 +12,8 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+
+	"schism/internal/waiting"
 )
 
 // The engine may belong to another platform than this program: that of a Mac runs Linux. The agent
@@ -48,18 +50,36 @@ func (r *Runtime) forEngine(ctx context.Context, program string, log func(string
 // Static returns schism as a program that needs no shared libraries, for Linux on another machine.
 // It is this one if possible.
 func Static(ctx context.Context, program, architecture string, log func(string, ...any)) (string, error) {
-	if loader, err := interpreter(program); err == nil && loader == "" && native(architecture) {
+	if isStatic(program) && native(architecture) {
 		return program, nil
 	}
 	path, err := programFor(ctx, architecture, log)
 	if err != nil {
-		return "", fmt.Errorf("there is no schism for linux/%s without shared libraries: %w; or set CGO_ENABLED=0 when "+
-			"you build it", architecture, err)
+		return "", fmt.Errorf("there is no schism for linux/%s without shared libraries: %w", architecture, err)
 	}
 	return path, nil
 }
 
+// CheckStatic returns why Static would fail, even for a machine with the architecture of this one.
+func CheckStatic(program string) error {
+	switch {
+	case isStatic(program) || canMake(runtime.GOARCH) == nil:
+		return nil
+	case runtime.GOOS != "linux":
+		return fmt.Errorf("pods need schism for Linux: %w", errNoProgram)
+	}
+	return errors.New("this schism needs shared libraries, which pods lack, and it cannot compile another one without " +
+		"Go and its own source code; install it with `CGO_ENABLED=0 go install ./cmd/schism`")
+}
+
+func isStatic(program string) bool {
+	loader, err := interpreter(program)
+	return err == nil && loader == ""
+}
+
 func programFor(ctx context.Context, architecture string, log func(string, ...any)) (string, error) {
+	ctx, done := waiting.For(ctx, "a build of schism for linux/"+architecture)
+	defer done()
 	making.Lock()
 	defer making.Unlock()
 	if made[architecture] == "" {

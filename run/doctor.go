@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/cluster"
 	"schism/docker"
 	"schism/scenario"
 )
@@ -59,6 +60,9 @@ func (d *Diagnosis) runtime(ctx context.Context, kind scenario.RuntimeKind, bina
 	r, err := kind.New(binary)
 	if err == nil {
 		f.Seen, err = usable(ctx, r)
+	}
+	if _, away := r.(cluster.Remote); away && err == nil {
+		err = docker.CheckStatic(binary)
 	}
 	if err == nil {
 		usual := scenario.Defaults()

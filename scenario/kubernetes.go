@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	"schism/clients"
 	"schism/configs/strictyaml"
+	"schism/docker"
 	"schism/kubernetes"
 	"schism/kubernetes/remote"
 	"schism/systems/pods"
@@ -107,7 +109,8 @@ func (s *Scenario) checkTraces(d *strictyaml.Document) {
 func (s *Scenario) CheckNodes(binary string) error {
 	program := s.Cluster.Options.Program(binary)
 	if s.Cluster.Runtime == kubernetesRuntime {
-		return kubernetes.CheckProgram(program, s.Nodes())
+		err := kubernetes.CheckProgram(program, s.Nodes())
+		return cmp.Or(err, docker.CheckStatic(binary))
 	}
 	return program.Check()
 }
