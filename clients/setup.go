@@ -2,11 +2,12 @@ package clients
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"schism/cluster"
+	"schism/internal/reasons"
+	"schism/internal/waiting"
 )
 
 const (
@@ -24,26 +25,25 @@ func SetUp(
 	ctx, cancel := context.WithTimeout(ctx, setupTime)
 	defer cancel()
 	end, _ := ctx.Deadline() // on a busy machine, ctx ends later
-	for refused := error(nil); ; {
-		var all []error
+	var count reasons.Count  // of all attempts: the last one may only meet nodes that do not lead
+	for first := true; ; first = false {
 		for _, n := range nodes {
 			again, err := setup(ctx, n)
 			if err == nil {
 				return nil
 			}
-			err = fmt.Errorf("%s: %w", n.Name, err)
 			if !again {
-				return err
+				return fmt.Errorf("%s: %w", n.Name, err)
 			}
-			all = append(all, err)
+			if first || ctx.Err() == nil && time.Now().Before(end) { // else it only says that the time is over
+				count.Add(n.Name, "", err.Error())
+			}
 		}
-		if refused == nil || ctx.Err() == nil && time.Now().Before(end) { // else they only say that the time is over
-			refused = errors.Join(all...)
-		}
+		waiting.Seen(ctx, count.ByNode())
 		select {
 		case <-time.After(setupPause):
 		case <-ctx.Done():
-			return fmt.Errorf("no node accepted the set-up within %v: %w", setupTime, refused)
+			return fmt.Errorf("no node accepted the set-up within %v: %s", setupTime, count.ByNode())
 		}
 	}
 }

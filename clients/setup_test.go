@@ -34,7 +34,7 @@ func TestSetUp_AskAgain(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	err := SetUp(ctx, nodes, func(context.Context, cluster.Node) (bool, error) { return true, errors.New("busy") })
-	if err == nil || !strings.Contains(err.Error(), "n1: busy\nn2: busy") {
+	if err == nil || !strings.Contains(err.Error(), "n1, n2: 2× busy") {
 		t.Errorf("the error %v does not say what was missing", err)
 	}
 }
@@ -60,7 +60,7 @@ func TestSetUp_Late(t *testing.T) {
 			time.AfterFunc(setupPause/2, cancel)
 			return true, errors.New("no time is left")
 		})
-		if err == nil || !strings.HasSuffix(err.Error(), "n1: busy") {
+		if err == nil || !strings.HasSuffix(err.Error(), "n1: 1× busy") {
 			t.Errorf("the error is %v", err)
 		}
 	})

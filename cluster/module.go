@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"time"
+
+	"schism/internal/waiting"
 )
 
 // Module is a program of a Go module, which this machine can compile where no registry has its
@@ -63,6 +65,8 @@ func (m Module) Compile(
 	if binary, ok := m.Compiled(architecture); ok {
 		return binary, nil
 	}
+	ctx, done := waiting.For(ctx, "Go to compile "+m.Command)
+	defer done()
 	select {
 	case compiling <- struct{}{}:
 		defer func() { <-compiling }()

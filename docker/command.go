@@ -21,11 +21,13 @@ import (
 
 	"schism/cluster"
 	"schism/docker/mesh"
+	"schism/internal/waiting"
 )
 
 // command runs the command docker on this engine, with these variables. Its output goes to log.
 func (r *Runtime) command(ctx context.Context, env []string, stdin io.Reader, log io.Writer, args ...string) error {
-	var said mesh.Tail
+	var said output
+	waiting.Seen(ctx, &said)
 	cmd := exec.CommandContext(ctx, "docker", args...)
 	cmd.Stdin = stdin
 	cmd.Stdout = io.MultiWriter(log, &said)
@@ -41,8 +43,7 @@ func (r *Runtime) command(ctx context.Context, env []string, stdin io.Reader, lo
 	if err == nil {
 		return nil
 	}
-	plain := noise.ReplaceAllString(said.String(), "")
-	lines, shown := strings.FieldsFunc(strings.TrimSpace(plain), isLineEnd), 1
+	lines, shown := said.lines(), 1
 	if slices.Contains(args, "build") {
 		shown = 16 // they have the step that failed
 	}
@@ -52,7 +53,19 @@ func (r *Runtime) command(ctx context.Context, env []string, stdin io.Reader, lo
 	return cmp.Or(context.Cause(ctx), err)
 }
 
-func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }
+// output is the end of what a command has printed so far.
+type output struct{ mesh.Tail }
+
+func (o *output) lines() []string {
+	plain := strings.TrimSpace(noise.ReplaceAllString(o.Tail.String(), ""))
+	return strings.FieldsFunc(plain, func(r rune) bool { return r == '\n' || r == '\r' })
+}
+
+// String returns the last line.
+func (o *output) String() string {
+	lines := o.lines()
+	return strings.Join(lines[max(0, len(lines)-1):], "")
+}
 
 // usesCommand reports whether the command docker builds and pulls images. Only it has BuildKit and
 // the user's logins. Without it, the engine does what it can alone. Podman needs no help.
@@ -86,6 +99,8 @@ func (r *Runtime) pullIfMissing(ctx context.Context, name string, log func(strin
 		return err
 	}
 	log("the Docker engine has no image %s, and pulls it", name)
+	ctx, done := waiting.For(ctx, "the pull of the image "+name)
+	defer done()
 	login := "log in with `docker login`"
 	if r.usesCommand() {
 		err = r.command(ctx, os.Environ(), nil, io.Discard, "pull", "--", name)

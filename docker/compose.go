@@ -22,6 +22,7 @@ import (
 	"schism/cluster"
 	"schism/docker/mesh"
 	"schism/internal/nodeset"
+	"schism/internal/waiting"
 )
 
 // upTime bounds `docker compose up`, which waits for the dependencies between services.
@@ -284,6 +285,8 @@ func (c *Cluster) keepLogs(ctx context.Context) error {
 // compose runs `docker compose` on the run's own file, which it reads from its standard input: the
 // file may have passwords in it. The output goes to compose.log.
 func (c *Cluster) compose(ctx context.Context, args ...string) error {
+	ctx, done := waiting.For(ctx, "`docker compose "+args[0]+"`")
+	defer done()
 	log, err := os.OpenFile(filepath.Join(c.spec.Dir, "compose.log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return err

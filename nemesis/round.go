@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"schism/internal/waiting"
 )
 
 var errEnded = errors.New("the run ended before it struck")
@@ -154,6 +156,8 @@ func (n *Nemesis) newLife(step Step) *life {
 func (r *round) await(
 	ctx context.Context, c Condition, within time.Duration, known knownLeaders,
 ) (knownLeaders, error) {
+	ctx, done := waiting.For(ctx, fmt.Sprintf("`until: %s`, %v at most", c, within.Round(time.Second)))
+	defer done()
 	if !c.ofLeaders() {
 		err := r.n.awaitCondition(ctx, c, within, r.mark)
 		if err == nil {

@@ -33,6 +33,8 @@ func (r *run) runAway(ctx context.Context, there cluster.Remote) (*Outcome, erro
 	if err := r.s.CheckNodes(r.o.Binary); err != nil {
 		return nil, err
 	}
+	ctx, stop := showWaits(ctx, r.s.Name, "the cluster to take the run", r.o.Progress)
+	defer stop()
 	if place := r.s.Cluster.Kubernetes; place.Namespace != "" && !r.o.Yes {
 		return nil, fmt.Errorf("faults and clients would strike pods in the namespace %s, which schism did not create: "+
 			"look at `schism plan`, and add --yes", place.Namespace)
@@ -84,6 +86,8 @@ func Fetch(ctx context.Context, place, id, out string, progress io.Writer) (*Out
 	if err != nil {
 		return nil, err
 	}
+	ctx, stop := showWaits(ctx, id, "the cluster to find the run", progress)
+	defer stop()
 	if err := remote.Fetch(ctx, place, id, string(dir), receive(progress)); err != nil {
 		return nil, err
 	}

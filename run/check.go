@@ -19,6 +19,7 @@ import (
 	"schism/checker/judge"
 	"schism/checker/report"
 	"schism/history"
+	"schism/internal/waiting"
 	"schism/scenario"
 )
 
@@ -26,6 +27,7 @@ import (
 // a result and an error, the result is final, and the error says what could not be written. If ctx
 // ends before the verdict, it writes nothing and returns the error of ctx.
 func Check(ctx context.Context, dir history.RunDir) (*checker.Result, error) {
+	waiting.Next(ctx, "the history to load")
 	s, err := scenario.LoadRecorded(dir.Scenario())
 	if err != nil {
 		return nil, err
@@ -38,6 +40,7 @@ func Check(ctx context.Context, dir history.RunDir) (*checker.Result, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err // keys that an interrupt left undecided say nothing about the run
 	}
+	waiting.Next(ctx, "the report to be written")
 	return result, errors.Join(logStacks(dir, result), writeResult(dir, result), writeReport(dir, s, h, result))
 }
 

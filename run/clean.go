@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"schism/cluster"
+	"schism/internal/waiting"
 	"schism/scenario"
 )
 
@@ -61,6 +62,7 @@ func cleanEach(
 		if _, cleans := r.(cluster.Cleaner); making == nil && !cleans {
 			continue
 		}
+		waiting.Next(ctx, "the "+kind.Name+" runtime to remove what is left")
 		if making == nil {
 			_, making = available(ctx, r)
 		}

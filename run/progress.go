@@ -8,11 +8,13 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/reasons"
 )
 
 // runLog writes the events of a run to schism.log, with times, and shows them to the user. No
@@ -24,6 +26,7 @@ type runLog struct {
 	people  io.Writer
 	seconds io.Writer            // receives the line of each second
 	now     func() time.Duration // the clock of the history; nil until it exists
+	shown   func()               // is called with each line for the user
 }
 
 func openLog(path string, people io.Writer) (*runLog, error) {
@@ -35,7 +38,7 @@ func openLog(path string, people io.Writer) (*runLog, error) {
 	if people == nil {
 		people = io.Discard
 	}
-	l := &runLog{file: file, spool: history.NewSpool(file), people: people, seconds: people}
+	l := &runLog{file: file, spool: history.NewSpool(file), people: people, seconds: people, shown: func() {}}
 	if _, ok := people.(Viewer); ok {
 		l.seconds = io.Discard
 	}
@@ -44,7 +47,7 @@ func openLog(path string, people io.Writer) (*runLog, error) {
 
 // Printf writes one line.
 func (l *runLog) Printf(format string, args ...any) {
-	l.line(l.people, fmt.Sprintf(format, args...))
+	l.show(l.people, fmt.Sprintf(format, args...))
 }
 
 // Quiet writes one line only to the file.
@@ -58,6 +61,21 @@ func (l *runLog) line(people io.Writer, text string) {
 	fmt.Fprintln(people, text)
 }
 
+// show writes a line that the user sees, as a line or in the live display.
+func (l *runLog) show(people io.Writer, text string) {
+	l.line(people, text)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.shown()
+}
+
+// onLine sets the function that hears of each line for the user.
+func (l *runLog) onLine(shown func()) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.shown = shown
+}
+
 // clock sets the clock that Event uses.
 func (l *runLog) clock(now func() time.Duration) {
 	l.mu.Lock()
@@ -67,7 +85,7 @@ func (l *runLog) clock(now func() time.Duration) {
 
 // Event writes one line with its time in the history.
 func (l *runLog) Event(format string, args ...any) {
-	l.line(l.people, l.timed(fmt.Sprintf(format, args...)))
+	l.show(l.people, l.timed(fmt.Sprintf(format, args...)))
 }
 
 func (l *runLog) timed(text string) string {
@@ -89,7 +107,7 @@ func (l *runLog) Tick(ctx context.Context, line func() string) <-chan struct{} {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
-				l.line(l.seconds, l.timed(line()))
+				l.show(l.seconds, l.timed(line()))
 			}
 		}
 	}()
@@ -103,13 +121,14 @@ func (l *runLog) Close() error { return errors.Join(l.spool.Close(), l.file.Clos
 type tally struct {
 	rec *history.Recorder
 
-	mu      sync.Mutex
-	calls   map[history.Process]int64 // process → time of its invocation
-	counts  map[history.Kind]int
-	latency []time.Duration // of the ok operations
-	keys    map[string]bool // that operations used
-	faulted bool            // the first fault has begun
-	served  map[string]bool // the nodes that served a read before it
+	mu           sync.Mutex
+	calls        map[history.Process]int64 // process → time of its invocation
+	counts       map[history.Kind]int
+	fails, infos reasons.Count
+	latency      []time.Duration // of the ok operations
+	keys         map[string]bool // that operations used
+	faulted      bool            // the first fault has begun
+	served       map[string]bool // the nodes that served a read before it
 }
 
 func newTally(rec *history.Recorder) *tally {
@@ -128,7 +147,12 @@ func (t *tally) Record(e history.Event) (history.Event, error) {
 		return e, err
 	}
 	t.counts[e.Kind]++
-	if e.Kind == history.OK {
+	switch e.Kind {
+	case history.Fail:
+		t.fails.Add("", e.Key, e.Error)
+	case history.Info:
+		t.infos.Add("", e.Key, e.Error)
+	case history.OK:
 		t.latency = append(t.latency, time.Duration(e.Time-t.calls[e.Process]))
 		if !t.faulted && !t.served[e.Node] && (e.F == history.Dequeue || !history.Changes(e.F, e.Value)) {
 			t.served[e.Node] = true
@@ -168,6 +192,22 @@ func (t *tally) allServed(nodes []string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return !slices.ContainsFunc(nodes, func(node string) bool { return !t.served[node] })
+}
+
+// reasons returns the main reasons for fail and info since its last call.
+func (t *tally) reasons() string {
+	t.mu.Lock()
+	fails, infos := t.fails, t.infos
+	t.fails, t.infos = reasons.Count{}, reasons.Count{}
+	t.mu.Unlock() // clients do not wait for the words
+	var words []string
+	if text := fails.String(); text != "" {
+		words = append(words, "fail: "+text)
+	}
+	if text := infos.String(); text != "" {
+		words = append(words, "info: "+text)
+	}
+	return strings.Join(words, "   ")
 }
 
 // second returns the counts since its last call.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"schism/internal/waiting"
 	"schism/run/internal/wait"
 )
 
@@ -13,10 +14,8 @@ func (r *run) ready(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, r.bounds.ready)
 	defer cancel()
 	began := time.Now()
-	go wait.Once(ctx, func() bool { return time.Since(began) > wait.Long && r.watch.Refused() != nil }, func() {
-		r.log.Printf("! %v", r.watch.Refused())
-		go wait.Once(ctx, func() bool { return time.Since(began) > refusalTime && r.watch.Refused() != nil }, cancel)
-	})
+	waiting.Next(ctx, "the cluster to become ready")
+	go wait.Once(ctx, func() bool { return time.Since(began) > refusalTime && r.watch.Refused() != nil }, cancel)
 	state, err := r.watch.AwaitReady(ctx)
 	if refused := r.watch.Refused(); err != nil && refused != nil {
 		return fmt.Errorf("%w; it must print who leads, or nothing: try it on a node", refused)

@@ -60,11 +60,7 @@ func (r *receiver) Write(line []byte) (int, error) {
 		v.Show(m)
 	} else if m.Measured != r.measured {
 		r.measured = m.Measured
-		text := m.Rates.String()
-		if m.Leaders != "" {
-			text += "   leader " + m.Leaders
-		}
-		fmt.Fprintf(r.progress, "%5.1f s  %s\n", m.Measured.Seconds(), text)
+		fmt.Fprintf(r.progress, "%5.1f s  %s\n", m.Measured.Seconds(), m.line())
 	}
 	return len(line), nil
 }

@@ -18,5 +18,10 @@ func TryOut(ctx context.Context, s *scenario.Scenario, o Options, use func([]clu
 	if err != nil {
 		return err
 	}
+	if r.log != nil { // a run elsewhere has none
+		var stop func()
+		ctx, stop = r.logWaits(ctx)
+		defer stop()
+	}
 	return r.record(ctx)
 }

@@ -29,6 +29,7 @@ type Moment struct {
 	At       time.Duration // since the clients started
 	Length   time.Duration // how long the clients should run
 	Rates    Rates
+	Reasons  string        // the main reasons for fail and info in that second; empty: there were none
 	Measured time.Duration // when the second of Rates ended
 	Faults   []string      // active now: "partition n1 n2 | n3 n4 n5"
 	Leaders  string        // "n1 t2"; empty until the cluster runs, and if the system does not report a leader
@@ -53,6 +54,18 @@ type Rates struct {
 
 func (r Rates) String() string {
 	return fmt.Sprintf("ok %5d/s  fail %4d  info %4d   p99 %6.1f ms", r.OK, r.Fail, r.Info, float64(r.P99)/1e6)
+}
+
+// line returns the progress line of the last second.
+func (m Moment) line() string {
+	text := m.Rates.String()
+	if m.Leaders != "" {
+		text += "   leader " + m.Leaders
+	}
+	if m.Reasons != "" {
+		text += "   " + m.Reasons
+	}
+	return text
 }
 
 // showEvery is the interval between calls of Show. A person would not notice a shorter one.

@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/checker/nodes"
 	"schism/history"
+	"schism/internal/waiting"
 )
 
 // Plan says how to judge a history.
@@ -32,6 +33,7 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 	began := time.Now()
 	r := &checker.Result{Anomalies: []checker.Anomaly{}, Expected: p.Expect.String(), Choice: p.Choice}
 	for _, c := range p.Checkers {
+		waiting.Next(ctx, "the check "+c.Name()+" of "+checker.ShowCount(len(h.Operations), "operation"))
 		r.Checks = append(r.Checks, checker.Guarded(ctx, c, h))
 	}
 	exits := nodes.Exits{Allowed: p.Expect.Exits}
@@ -54,7 +56,7 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 	r.Stats = statsOf(h)
 	r.Stats.CheckedIn = time.Since(began).Seconds()
 	r.Versions = checker.Versions{Schism: Version(), Go: runtime.Version(), Format: history.Format}
-	r.Why = reasons(h, r)
+	r.Why = whyUndecided(h, r)
 	met, why := p.Expect.met(r, compose(h, &forgiven))
 	r.AsExpected = met
 	r.Why = slices.Concat(r.Incidents, why, r.Why) // incidents explain most of the other reasons
@@ -125,7 +127,7 @@ func compose(h *history.History, r *checker.Result) checker.Verdict {
 	return checker.Compose(all...)
 }
 
-func reasons(h *history.History, r *checker.Result) []string {
+func whyUndecided(h *history.History, r *checker.Result) []string {
 	var why []string
 	for _, c := range r.Checks {
 		if c.Verdict == checker.Unknown || c.Verdict == checker.Vacuous {

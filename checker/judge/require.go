@@ -169,6 +169,9 @@ func okRate(want float64, h *history.History) checker.Worth {
 	}
 	rate := float64(ok) / span.Seconds()
 	w.Holds, w.Seen = rate >= want, fmt.Sprintf("%.1f", rate)
+	if !w.Holds {
+		w.Seen += failures(h, func(*history.Operation) bool { return true })
+	}
 	return w
 }
 
@@ -183,7 +186,10 @@ func (d During) worth(h *history.History) []checker.Worth {
 		return []checker.Worth{{What: d.describe("operations"),
 			Seen: fmt.Sprintf("the fault chose no single node as %s", d.At)}}
 	}
-	asked, ok := d.count(h, node, from, to)
+	chosen := func(op *history.Operation) bool {
+		return from <= op.CallTime && op.CallTime <= to && (node == "" || op.Node == node) && (d.F == "" || op.F == d.F)
+	}
+	asked, ok := count(h, chosen, to)
 	var worth []checker.Worth
 	if d.Asked > 0 {
 		worth = append(worth, checker.Worth{What: fmt.Sprintf("at least %d %s", d.Asked, d.describe("asked")),
@@ -192,6 +198,9 @@ func (d During) worth(h *history.History) []checker.Worth {
 	if d.OK > 0 {
 		worth = append(worth, checker.Worth{What: fmt.Sprintf("at least %d %s", d.OK, d.describe("ok")), Holds: ok >= d.OK,
 			Seen: fmt.Sprint(ok)})
+		if ok < d.OK {
+			worth[len(worth)-1].Seen += failures(h, chosen)
+		}
 	}
 	if d.OKAtMost != nil {
 		worth = append(worth, checker.Worth{What: fmt.Sprintf("at most %d %s", *d.OKAtMost, d.describe("ok")),
@@ -235,9 +244,11 @@ func (d During) node(life history.FaultLife) string {
 	return ""
 }
 
-func (d During) count(h *history.History, node string, from, to time.Duration) (asked, ok int) {
-	for _, op := range h.Operations {
-		if op.CallTime < from || op.CallTime > to || node != "" && op.Node != node || d.F != "" && op.F != d.F {
+// count returns the number of the chosen operations, and of those that succeeded until to.
+func count(h *history.History, chosen func(*history.Operation) bool, to time.Duration) (asked, ok int) {
+	for i := range h.Operations {
+		op := &h.Operations[i]
+		if !chosen(op) {
 			continue
 		}
 		asked++

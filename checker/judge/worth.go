@@ -83,10 +83,14 @@ func kindsSucceeded(h *history.History, kinds []string) []checker.Worth {
 	all := make([]checker.Worth, 0, len(kinds))
 	for _, f := range kinds {
 		s := sums[f]
-		all = append(all, checker.Worth{
+		w := checker.Worth{
 			What: fmt.Sprintf("at least one %s succeeded", f), Holds: s.OK > 0,
 			Seen: fmt.Sprintf("%d of %d", s.OK, s.OK+s.Fail+s.Info),
-		})
+		}
+		if !w.Holds {
+			w.Seen += failures(h, func(o *history.Operation) bool { return o.F == f })
+		}
+		all = append(all, w)
 	}
 	return all
 }

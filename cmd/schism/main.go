@@ -18,6 +18,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/waiting"
 )
 
 func main() {
@@ -30,10 +31,13 @@ func execute(args []string) int {
 	defer stop()
 	root := rootCommand()
 	root.SetArgs(args)
-	stderr := console{os.Stderr}
-	root.SetOut(console{os.Stdout})
+	ctx, stopWatching := watchWaits(ctx, root, args)
+	pause := func() func() { return waiting.Pause(ctx) }
+	stderr := console{os.Stderr, pause}
+	root.SetOut(console{os.Stdout, pause})
 	root.SetErr(stderr)
 	err := root.ExecuteContext(ctx)
+	stopWatching()
 	var judged exitStatus
 	switch {
 	case errors.As(err, &judged):

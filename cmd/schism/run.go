@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker"
+	"schism/internal/waiting"
 	"schism/kubernetes"
 	"schism/run"
 	"schism/run/suite"
@@ -104,6 +105,7 @@ func (f *runFlags) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
+	waiting.Next(cmd.Context(), "the scenario to load")
 	var s *scenario.Scenario
 	err = promptly(cmd.Context(), func() (err error) {
 		s, err = loadScenario(path, f.variant, f.set...)
@@ -112,6 +114,7 @@ func (f *runFlags) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
+	waiting.Next(cmd.Context(), "the run to end")
 	if cmd.Flags().Changed("repeat") {
 		return f.series(cmd, s, repeat)
 	}
@@ -174,7 +177,8 @@ func watch(cmd *cobra.Command, title string) (progress io.Writer, done func()) {
 	}
 	if s := newScreen(w); s != nil {
 		s.title, s.quiet = title, title != ""
-		return s, s.Close
+		resume := waiting.Pause(cmd.Context())
+		return s, func() { s.Close(); resume() }
 	}
 	if title != "" {
 		w = io.Discard

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -12,6 +13,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/waiting"
 	"schism/run"
 )
 
@@ -22,7 +24,7 @@ type screen struct {
 	width func() int
 	paint paint
 	title string // shown before the name of the scenario: "3 of 50"
-	quiet bool   // do not print events; they are in the log of the run
+	quiet bool   // print only waits; the other events are in the log of the run
 
 	mu     sync.Mutex
 	moment *run.Moment // nil: there is nothing to draw
@@ -47,7 +49,7 @@ func newScreen(w io.Writer) *screen {
 
 // Write prints events. Each call must have whole lines.
 func (s *screen) Write(b []byte) (int, error) {
-	if s.quiet {
+	if s.quiet && !bytes.HasPrefix(b, []byte(waiting.Prefix)) {
 		return len(b), nil
 	}
 	s.mu.Lock()
@@ -106,6 +108,9 @@ func (s *screen) lines(m *run.Moment, width int) []string {
 	lines := []string{s.paint.bold(cut(s.head(m, width), width))}
 	if m.At > 0 {
 		lines = append(lines, cut(rates(m), width))
+	}
+	if m.Reasons != "" {
+		lines = append(lines, cut(m.Reasons, width))
 	}
 	for i, f := range m.Faults {
 		if i == maxFaults {

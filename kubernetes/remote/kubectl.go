@@ -11,6 +11,8 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+
+	"schism/internal/waiting"
 )
 
 // kubectl is the user's command for one cluster. It knows how to log in there.
@@ -83,11 +85,14 @@ func (k kubectl) get(ctx context.Context, into any, args ...string) error {
 
 // run returns the standard output of a command.
 func (k kubectl) run(ctx context.Context, in io.Reader, args ...string) (string, error) {
+	name := "kubectl " + strings.Join(args[:min(len(args), 4)], " ")
+	ctx, done := waiting.For(ctx, "`"+name+"`")
+	defer done()
 	cmd := k.command(ctx, args...)
 	var out, complaints bytes.Buffer
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = in, &out, &complaints
 	if err := cmd.Run(); err != nil {
-		return out.String(), failed("kubectl "+strings.Join(args[:min(len(args), 4)], " "), err, complaints.String())
+		return out.String(), failed(name, err, complaints.String())
 	}
 	return out.String(), nil
 }

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/internal/waiting"
 	"schism/kubernetes"
 )
 
@@ -73,8 +74,10 @@ func (r Run) Do(ctx context.Context) error {
 
 // collect waits for the end of a run, brings its directory, and removes the run from the cluster.
 func (k kubectl) collect(ctx context.Context, id, dir string, progress io.Writer) error {
+	waiting.Next(ctx, "the output of the run in the cluster")
 	err := k.follow(ctx, id, progress)
 	if err == nil {
+		waiting.Next(ctx, "the download of the run's directory")
 		err = k.bring(ctx, id, dir)
 	}
 	if err == nil {
@@ -147,14 +150,16 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		over := false
+		over, resume := false, func() {}
 		lines := bufio.NewReader(pipe)
 		for n := 1; ; n++ {
 			line, err := lines.ReadString('\n')
 			if err != nil {
 				break
 			}
-			last = time.Now()
+			if last = time.Now(); n == 1 { // the run there says what it waits for
+				resume = waiting.Pause(ctx)
+			}
 			if over = strings.TrimSpace(line) == kubernetes.Over; over {
 				break
 			}
@@ -166,8 +171,10 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 				fmt.Fprint(out, line)
 			}
 		}
+		resume()
 		_ = logs.Process.Kill()
 		err = logs.Wait()
+		waiting.Seen(ctx, complaints.String())
 		if over {
 			return nil
 		}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/internal/waiting"
 	"schism/kubernetes"
 )
 
@@ -93,6 +94,8 @@ const startTime = 3 * time.Minute
 
 // awaitField returns a field of a pod, which a controller of the cluster may have yet to create.
 func (k kubectl) awaitField(ctx context.Context, namespace, pod, field string) (string, error) {
+	ctx, done := waiting.For(ctx, "the cluster to set "+field+" of the pod "+pod)
+	defer done()
 	for began := time.Now(); ; time.Sleep(time.Second) {
 		value, err := k.run(ctx, nil, "get", "pod", "--namespace", namespace, pod, "--output", "jsonpath={"+field+"}")
 		if err == nil && value != "" {
@@ -106,10 +109,12 @@ func (k kubectl) awaitField(ctx context.Context, namespace, pod, field string) (
 
 // awaitPod returns when the run's pod waits for schism.
 func (k kubectl) awaitPod(ctx context.Context, id string) error {
+	ctx, done := waiting.For(ctx, "the pod of the run to start")
+	defer done()
 	pod := []string{"--namespace", namespaceOf(id), "pod/" + kubernetes.RunPod}
 	for began := time.Now(); ; time.Sleep(time.Second) {
-		_, waiting := k.run(ctx, nil, append([]string{"wait", "--for", "condition=Ready", "--timeout", "5s"}, pod...)...)
-		if waiting == nil {
+		_, late := k.run(ctx, nil, append([]string{"wait", "--for", "condition=Ready", "--timeout", "5s"}, pod...)...)
+		if late == nil {
 			return nil
 		}
 		var text json.RawMessage
@@ -120,8 +125,9 @@ func (k kubectl) awaitPod(ctx context.Context, id string) error {
 		if err != nil {
 			return err
 		}
+		waiting.Seen(ctx, missing)
 		if time.Since(began) > startTime {
-			return fmt.Errorf("the pod of the run does not start: %w: %s", waiting, missing)
+			return fmt.Errorf("the pod of the run does not start: %w: %s", late, missing)
 		}
 	}
 }
@@ -170,6 +176,8 @@ func (k kubectl) upload(ctx context.Context, id string, p Program) error {
 		return err
 	}
 	defer program.Close()
+	ctx, done := waiting.For(ctx, "the upload of "+p.From)
+	defer done()
 	_, err = k.inPod(ctx, id, program, "sh", "-c", kubernetes.Receive, p.To)
 	return err
 }

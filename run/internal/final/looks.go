@@ -1,6 +1,7 @@
 package final
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -8,6 +9,8 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/internal/reasons"
+	"schism/internal/waiting"
 	"schism/run/internal/wait"
 	"schism/workload"
 )
@@ -25,8 +28,10 @@ func (r *Reader) finalLooks(
 	l := looker{Reader: r, process: process, through: through, clients: make(map[string]workload.Client),
 		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string)}
 	defer l.close()
+	waiting.Next(ctx, "the final reads")
 	looks.Keys = len(r.Keys)
 	for _, key := range r.Keys {
+		waiting.Seen(ctx, fmt.Sprintf("%d of %d keys are read", looks.Read, looks.Keys))
 		if missing, err = l.read(ctx, key); err != nil || missing != "" {
 			return looks, missing, err
 		}
@@ -82,6 +87,7 @@ func (l *looker) read(ctx context.Context, key string) (missing string, err erro
 // of any for Limit. Then the messages are lost, which the checker proves.
 func (l *looker) awaitMessages(ctx context.Context) (missing string, err error) {
 	for news := time.Now(); len(l.lacking()) > 0 && wait.For(ctx, finalPoll); {
+		waiting.Seen(ctx, fmt.Sprintf("messages have yet to come out of %v", l.lacking()))
 		seen, last := len(l.seen), time.Since(news) > l.Limit
 		for _, key := range l.lacking() {
 			if missing, err = l.read(ctx, key); err != nil || missing != "" {
@@ -99,13 +105,14 @@ func (l *looker) awaitMessages(ctx context.Context) (missing string, err error) 
 
 // look reads one key. A key whose reads remove what they return is read until nothing is left.
 func (l *looker) look(ctx context.Context, key string) (missing string, err error) {
+	var refused reasons.Count
 	for again := false; ctx.Err() == nil; again = true {
-		why, empty := "no node answered", false
+		empty := false
 		bounded, cancel := context.WithTimeout(ctx, l.Limit)
 		nodes, err := l.through(bounded)
 		cancel()
 		if err != nil {
-			why = err.Error()
+			refused.Add("", key, err.Error())
 		}
 		taken := false // by at least one node
 		var late []string
@@ -123,7 +130,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 			}
 			switch {
 			case a.Kind != history.OK && !a.IsMalformed():
-				why = fmt.Sprintf("%s: %s", node, a.Error)
+				refused.Add(node, key, a.Error)
 			case a.Kind == history.OK && l.Kind.Drains && !history.IsNil(a.Value):
 				taken = true
 				if id := key + " " + history.Text(a.Value); !l.seen[id] {
@@ -144,8 +151,9 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 		case quiet && taken:
 			return "the queue returns the same messages again and again", nil
 		case quiet:
-			return why, nil
+			return cmp.Or(refused.ByNode(), "no node answered"), nil
 		case !taken:
+			waiting.Seen(ctx, fmt.Sprintf("key %s: %s", key, refused.ByNode()))
 			wait.For(ctx, finalPoll)
 		}
 	}
@@ -171,6 +179,7 @@ func (l *looker) lookLate(ctx context.Context, node string) (missing string, err
 			if a, inTime, err = l.ask(ctx, node, key); err != nil {
 				return "", err
 			}
+			waiting.Seen(ctx, node+" has yet to read "+key)
 			if !l.heard[node] && time.Since(began) > l.Limit {
 				return fmt.Sprintf("%s answered none of the last reads within %v: %s", node, l.Limit, a.Error), nil
 			}

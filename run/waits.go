@@ -1,0 +1,39 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"schism/internal/waiting"
+)
+
+// watchWaits says what the work in the returned context waits for, until stop. If progress is not
+// shown, the caller's own watcher speaks for the run, as that of a suite does.
+func watchWaits(
+	ctx context.Context, name, what string, progress io.Writer, say func(line string),
+) (_ context.Context, stop func()) {
+	resume := func() {}
+	if progress != nil && progress != io.Discard {
+		resume = waiting.Pause(ctx)
+	}
+	ctx, end := waiting.Watch(ctx, name, what, say)
+	return ctx, func() { end(); resume() }
+}
+
+// showWaits is watchWaits for work that has no log.
+func showWaits(ctx context.Context, name, what string, progress io.Writer) (_ context.Context, stop func()) {
+	return watchWaits(ctx, name, what, progress, func(line string) {
+		if progress != nil {
+			fmt.Fprintln(progress, line)
+		}
+	})
+}
+
+// logWaits is watchWaits for a run with a log. Each line of the log ends a silence.
+func (r *run) logWaits(ctx context.Context) (_ context.Context, stop func()) {
+	ctx, stop = watchWaits(ctx, r.s.Name, "the cluster to start", r.o.Progress,
+		func(line string) { r.log.Printf("%s", line) })
+	r.log.onLine(func() { waiting.Heard(ctx) })
+	return ctx, stop
+}
