@@ -32,6 +32,8 @@ type Spec struct {
 	Dir string
 	// FaultyDisks puts the nodes' data on disks that can fail: see the interface of this name.
 	FaultyDisks bool
+	// DataAt are the nodes that hold data; empty: all. No fault strikes the disks of the others.
+	DataAt []string
 	// Keep lets the cluster outlive schism, if the runtime supports this. Then only an explicit call
 	// of Clean removes it.
 	Keep bool

@@ -63,6 +63,8 @@ type Port struct {
 	// Numbers are the port's numbers by node, for a program that does not listen on the same one
 	// everywhere.
 	Numbers map[string]int
+	// At are the nodes that must open the port to be ready; empty: all.
+	At []string
 }
 
 // ClientPort is the name of the port at which a system serves its clients.

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"time"
 )
@@ -88,17 +89,26 @@ func (p Program) CheckReady(ctx context.Context, c Cluster, node string) error {
 	if p.Ready.Check != nil {
 		return p.Ready.Check(ctx, n)
 	}
-	if p.Ready.HTTP != "" {
+	if name, _, _ := strings.Cut(p.Ready.HTTP, "/"); slices.ContainsFunc(p.portsAt(node), func(port Port) bool {
+		return port.Name == name
+	}) {
 		return answers(ctx, c, node, p.Ready.HTTP)
 	}
 	return nil
+}
+
+// portsAt returns the ports that a node must open.
+func (p Program) portsAt(node string) []Port {
+	return slices.DeleteFunc(slices.Clone(p.Ports), func(port Port) bool {
+		return len(port.At) > 0 && !slices.Contains(port.At, node)
+	})
 }
 
 // accepts connects to every port of a node.
 func (p Program) accepts(ctx context.Context, c Cluster, node string) error {
 	ctx, cancel := context.WithTimeout(ctx, attemptTime)
 	defer cancel()
-	for _, port := range p.Ports {
+	for _, port := range p.portsAt(node) {
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", c.Address(node, port.Name))
 		if err == nil {
 			if f, ok := c.(Forwarder); ok && f.Forwarded() {

@@ -24,6 +24,9 @@ func (c *Cluster) moveVolumes(
 		project.Volumes = types.Volumes{}
 	}
 	for _, n := range c.nodes {
+		if len(c.spec.DataAt) > 0 && !slices.Contains(c.spec.DataAt, n.name) {
+			continue
+		}
 		s := project.Services[n.name]
 		if err := c.addDeclared(ctx, &s); err != nil {
 			return nil, err

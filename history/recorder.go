@@ -23,6 +23,7 @@ type Header struct {
 	Nodes    []string  `json:"nodes,omitempty"`
 	Model    string    `json:"model,omitempty"` // what the keys are; one of the models of `schism check --model`
 	Initial  Initial   `json:"initial,omitzero"`
+	Layout   Layout    `json:"layout,omitzero"`
 }
 
 // Recorder appends the events of a run to one file. It assigns index and time under one lock, so

@@ -141,7 +141,7 @@ func (r *round) question(ctx context.Context, a *Ask, number int) (Question, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, aimBound)
 	defer cancel()
-	pick := r.n.picker(r.random(number))
+	pick := r.n.picker(&Step{Ask: a}, r.random(number))
 	chosen, err := pick.Groups(ctx, []Group{{a.At}})
 	if err != nil {
 		return q, err

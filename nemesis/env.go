@@ -51,6 +51,8 @@ type Env struct {
 	Recorder Recorder // records how nodes react to damaged disks; needed with Disks
 	// Clocks changes the wall clocks of the nodes; nil: Cluster does.
 	Clocks cluster.WallClocks
+	// Layout says what the nodes are for.
+	Layout history.Layout
 
 	impairing  impairments
 	cuts       ledger[cluster.Link]

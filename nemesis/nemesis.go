@@ -192,7 +192,7 @@ func (l *life) missed(why error) error {
 func (l *life) aim(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, aimBound)
 	defer cancel()
-	pick := l.n.picker(l.random)
+	pick := l.n.picker(&l.step, l.random)
 	strike, err := l.step.Fault.Aim(ctx, pick)
 	if err != nil {
 		return err
@@ -203,9 +203,10 @@ func (l *life) aim(ctx context.Context) error {
 	return nil
 }
 
-func (n *Nemesis) picker(random *rand.Rand) *Picker {
-	p := NewPicker(n.Env.Cluster.Nodes(), n.Leaders, random)
-	p.steps = &n.Env.chosen
+func (n *Nemesis) picker(step *Step, random *rand.Rand) *Picker {
+	pool, _ := step.pool(n.Env.Cluster.Nodes(), n.Env.Layout)
+	p := NewPicker(pool, n.Leaders, random)
+	p.steps, p.layout = &n.Env.chosen, n.Env.Layout
 	return p
 }
 

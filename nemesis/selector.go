@@ -12,6 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"schism/configs/strictyaml"
+	"schism/history"
 )
 
 // Selector chooses nodes when a fault strikes. It is the name of a node, or one of the words below.
@@ -173,7 +174,8 @@ func flow[T any](list []T) *yaml.Node {
 
 // Picker chooses the nodes of one fault.
 type Picker struct {
-	nodes   []string
+	nodes   []string // from which it chooses
+	layout  history.Layout
 	leaders Leadership
 	random  *rand.Rand
 	leader  string // looked up only once for each fault, like former and region
@@ -235,18 +237,35 @@ func (p *Picker) Nodes(ctx context.Context, g Group) ([]string, error) {
 	return groups[0], nil
 }
 
-func (p *Picker) pick(ctx context.Context, s Selector) ([]string, error) {
+func (p *Picker) pick(ctx context.Context, s Selector) (chosen []string, err error) {
 	if err := p.lookUp(ctx, s); err != nil {
 		return nil, err
 	}
-	free := p.free(s)
-	n := s.size(len(p.nodes))
+	if s != Minority && s != Majority {
+		return p.take(s, p.nodes)
+	}
+	for _, group := range p.layout.Groups(p.nodes) {
+		part, err := p.take(s, group)
+		if err != nil {
+			return nil, err
+		}
+		chosen = append(chosen, part...)
+	}
+	return chosen, nil
+}
+
+// take chooses for s among some nodes.
+func (p *Picker) take(s Selector, among []string) ([]string, error) {
+	free := p.free(s, among)
+	n := s.size(len(among))
 	if s.step() != "" {
 		n = len(p.again)
 	}
 	switch {
 	case s == Rest || s == Followers || s == All:
 		n = len(free)
+	case s == Leader && !slices.Contains(among, p.leader):
+		return nil, fmt.Errorf("%s is the leader, but this step is only for %s", p.leader, strings.Join(among, ", "))
 	case n > len(free) && s == Leader:
 		return nil, fmt.Errorf("%s is the leader, but another selector already picked it", p.leader)
 	case n > len(free) && s == FormerLeader:
@@ -268,9 +287,9 @@ func (p *Picker) pick(ctx context.Context, s Selector) ([]string, error) {
 }
 
 // free returns the nodes from which s can still choose.
-func (p *Picker) free(s Selector) []string {
+func (p *Picker) free(s Selector, among []string) []string {
 	var free []string
-	for _, node := range p.nodes {
+	for _, node := range among {
 		fits := true
 		switch {
 		case s == Leader:
@@ -282,7 +301,7 @@ func (p *Picker) free(s Selector) []string {
 		case s.step() != "":
 			fits = slices.Contains(p.again, node)
 		case s == Followers:
-			fits = node != p.leader
+			fits = node != p.leader && p.layout.Holds(node)
 		case slices.Contains(p.nodes, string(s)):
 			fits = node == string(s)
 		}
@@ -298,6 +317,7 @@ func (p *Picker) lookUp(ctx context.Context, s Selector) (err error) {
 	switch {
 	case s.step() != "":
 		p.again, err = p.steps.await(ctx, s.step())
+		p.again = slices.DeleteFunc(slices.Clone(p.again), func(n string) bool { return !slices.Contains(p.nodes, n) })
 	case (s == Leader || s == Followers) && p.leader == "":
 		p.leader, err = p.leaders.Leader(ctx)
 	case s == RegionLeader && p.region == "":

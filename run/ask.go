@@ -35,7 +35,7 @@ func (r *run) newAsker(ctx context.Context) (*asker, error) {
 	defer cancel()
 	a := &asker{r: r, sessions: make(chan uint64, needed)}
 	for range needed {
-		session, err := workload.OpenSession(ctx, r.dial, r.s.Nodes())
+		session, err := workload.OpenSession(ctx, r.dial, r.serving())
 		if err != nil {
 			return nil, err
 		}
@@ -58,7 +58,7 @@ func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
 		session = <-a.sessions // newAsker has opened one for each operation
 	}
 	connect := func() workload.Client {
-		nodes := a.r.s.Nodes()
+		nodes := a.r.serving()
 		client := workload.Reconnect(session, mode, a.r.dial, nodes, slices.Index(nodes, q.Node),
 			workload.Limits{Operation: timeout, Attempt: min(w.Attempt, timeout)})
 		workload.Prepare(context.Background(), client)
@@ -90,7 +90,7 @@ func (r *run) canAsk() error {
 		if r.retryMode(a.Retry) != workload.RetrySame {
 			continue
 		}
-		client := r.dial(r.s.Nodes()[0])
+		client := r.dial(r.serving()[0])
 		_, knows := client.(workload.Sessions)
 		client.Close()
 		if !knows {

@@ -25,7 +25,7 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
 		Dial: r.dial, Timeout: r.s.Workload.Timeout, ValueSize: r.s.Workload.ValueSize,
 		Restarts: final.Restarts{
-			Restarted: r.env.Load().Restarted, AllServed: r.tally.allServed(r.s.Nodes()), Share: processorShare,
+			Restarted: r.env.Load().Restarted, AllServed: r.tally.allServed(r.serving()), Share: processorShare,
 			Disturbed: func() bool { return r.exited.disturbed() || memoryKills() > r.killsBefore },
 			LastWords: r.lastWords,
 		},

@@ -2,26 +2,24 @@ package run
 
 import (
 	"context"
+	"slices"
 
 	"schism/clock"
 	"schism/cluster"
 	"schism/run/internal/wait"
 )
 
-// quorumLost reports whether so many nodes have exited by themselves that no majority is left. A
-// node that a fault will start again when it ends still counts as available.
+// quorumLost reports whether so many nodes have exited by themselves that no majority is left, or
+// no node for clients. A node that a fault will start again when it ends still counts as available.
 func (r *run) quorumLost(ctx context.Context) bool {
-	nodes := r.s.Nodes()
-	left := len(nodes)
-	for _, node := range nodes {
+	left := func(node string) bool {
 		if env := r.env.Load(); !r.exited.has(node) || env != nil && env.KeepsDown(node) {
-			continue
+			return true
 		}
-		if state, err := r.cluster.State(ctx, node); err == nil && state == cluster.Stopped {
-			left--
-		}
+		state, err := r.cluster.State(ctx, node)
+		return err != nil || state != cluster.Stopped
 	}
-	return 2*left <= len(nodes)
+	return !r.s.Layout().Majority(r.s.Nodes(), left) || !slices.ContainsFunc(r.serving(), left)
 }
 
 // guardQuorum ends the clients and the faults early if no majority can come back. The channel is

@@ -229,7 +229,7 @@ func (r *run) start(ctx context.Context) error {
 	if err := r.s.LackingOn(r.runtime); err != nil {
 		return fmt.Errorf("the %s runtime lacks faults of the scenario: %w", r.runtime.Name(), err)
 	}
-	program := r.s.Cluster.Options.Program(r.o.Binary)
+	program, layout := r.s.Program(r.o.Binary), r.s.Layout()
 	// A system that starts slowly also needs its time to recover.
 	r.bounds.ready = max(r.bounds.ready, program.Ready.Within)
 	r.bounds.recover = max(r.bounds.recover, program.Ready.Within)
@@ -241,7 +241,7 @@ func (r *run) start(ctx context.Context) error {
 	}
 	r.cluster, err = start(ctx, r.runtime, cluster.Spec{
 		Run: r.id, Nodes: r.s.Nodes(), Dir: dir, Keep: r.o.Keep,
-		Program: program, FaultyDisks: r.s.Nemesis.OnDisk(),
+		Program: program, FaultyDisks: r.s.Nemesis.OnDisk(), DataAt: layout.Holding(r.s.Nodes()),
 		Report: r.incident,
 		Log:    r.log.Printf,
 	})
@@ -250,7 +250,7 @@ func (r *run) start(ctx context.Context) error {
 	}
 	system, _ := r.s.Cluster.Options.(systems.Leader)
 	r.watch = observer.New(observer.Config{
-		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(),
+		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(), Layout: layout,
 		Stall: r.s.LivenessLimits().Stall, Absent: r.absent, Hang: r.hang, Log: r.log,
 	})
 	r.view.setLeaders(r.watch.Leaders)
@@ -290,7 +290,7 @@ func (r *run) connect(ctx context.Context) error {
 // writers are the nodes to which clients write.
 func (r *run) writers() (nodes []cluster.Node) {
 	for _, name := range r.s.Writers() {
-		nodes = append(nodes, r.node(name))
+		nodes = append(nodes, r.forClients(name))
 	}
 	return nodes
 }
@@ -308,7 +308,7 @@ func (r *run) clientIncident(i cluster.Incident) {
 // and the clients start next.
 func (r *run) beginHistory() error {
 	rec, err := history.Create(r.dir.History(), history.Header{
-		Scenario: r.s.Name, Nodes: r.s.Nodes(), Model: r.kind().Model,
+		Scenario: r.s.Name, Nodes: r.s.Nodes(), Layout: r.s.Layout(), Model: r.kind().Model,
 	})
 	if err != nil {
 		return err
@@ -443,7 +443,7 @@ func (r *run) newRunner() *workload.Runner {
 	options.Round = r.o.Round
 	r.generator = r.kind().New(options)
 	runner := &workload.Runner{
-		Nodes: r.s.Nodes(), Readers: r.s.Readers(), Writers: r.s.Writers(),
+		Nodes: r.serving(), Readers: r.s.Readers(), Writers: r.s.Writers(),
 		Clients: w.Clients, Loop: w.Loop, Rate: w.Rate, Retry: w.Retry, Once: w.Once,
 		Timeout: w.Timeout, Attempt: w.Attempt,
 		Seed:         r.s.Seed,
@@ -462,7 +462,7 @@ func (r *run) newRunner() *workload.Runner {
 func (r *run) node(name string) cluster.Node { return cluster.Node{Name: name, Cluster: r.cluster} }
 
 func (r *run) dial(node string) workload.Client {
-	return r.session.Dial(r.node(node))
+	return r.session.Dial(r.forClients(node))
 }
 
 // line returns the progress line of one second.

@@ -19,9 +19,9 @@ func (r *run) removeTraces(ctx context.Context) error {
 		return nil
 	}
 	nodes := r.writers()
-	for _, name := range r.s.Nodes() { // after a failover, only another node accepts writes
+	for _, name := range r.serving() { // after a failover, only another node accepts writes
 		if !slices.Contains(r.s.Writers(), name) {
-			nodes = append(nodes, r.node(name))
+			nodes = append(nodes, r.forClients(name))
 		}
 	}
 	if err := driver.Remove(ctx, nodes); err != nil {

@@ -22,7 +22,8 @@ func (s *Scenario) checks() []func(*strictyaml.Document) {
 		all = append(all,
 			s.checkPods, s.checkPort, s.checkSystem, s.checkRuntime, s.checkDriver, s.Workload.check, s.checkWatchers,
 			s.checkSchedule, s.checkAbilities, s.checkPlaces, s.checkAsks, s.checkClient, s.checkTraces, s.checkProgram,
-			s.checkControl, s.checkIsolation, s.checkNames, s.checkLimits, s.checkStaleness, s.checkRequire)
+			s.checkControl, s.checkIsolation, s.checkNames, s.checkLimits, s.checkStaleness, s.checkRequire,
+			s.checkLayout)
 	}
 	return append(all, s.checkVariables)
 }

@@ -10,6 +10,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/kubernetes"
+	"schism/nemesis"
 	"schism/systems"
 	"schism/systems/commands"
 	"schism/systems/compose"
@@ -24,6 +25,9 @@ type ClusterSpec struct {
 	Nodes      int
 	System     string         // a name of Systems; empty: the scenario itself describes a program
 	Options    systems.System // its settings
+
+	clientsAt nemesis.Group // the nodes that serve clients; none: all
+	dataAt    dataGroups    // the nodes that hold data; none: all
 
 	selection *selection // until findPods has found the pods
 }
@@ -58,8 +62,9 @@ func (c *ClusterSpec) portNames() (names []string) {
 
 // The fields of a cluster with an external system.
 var (
-	composeFields = []string{"runtime", "compose", "nodes", "allow", "empty", "leader", "state", "settled", "setup"}
-	podsFields    = []string{"runtime", "kubernetes", "leader", "state", "settled", "setup"}
+	composeFields = []string{"runtime", "compose", "nodes", "clients-at", "data-at", "allow", "empty", "leader",
+		"state", "settled", "setup"}
+	podsFields = []string{"runtime", "kubernetes", "clients-at", "data-at", "leader", "state", "settled", "setup"}
 )
 
 // DecodeYAML reads the cluster. A system that schism knows has its settings under options. A
@@ -85,6 +90,10 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 		case key == "system" || key == "target": // target: its name in older recorded runs
 			system = f.Value
 			d.Value(f.Value, &c.System)
+		case key == "clients-at":
+			d.Value(f.Value, &c.clientsAt)
+		case key == "data-at":
+			d.Value(f.Value, &c.dataAt)
 		case key == "options":
 			options = f.Value
 		case key == "version":
@@ -98,7 +107,7 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 	}
 	switch {
 	case ofCompose:
-		p := new(compose.Project)
+		p := &compose.Project{Layout: c.layout()}
 		d.Value(own, p)
 		d.Place(p, n) // only n knows whether it comes from --set
 		p.File = d.Path(p.File)
@@ -187,9 +196,11 @@ func (c ClusterSpec) MarshalYAML() (any, error) {
 		Runtime    string           `yaml:"runtime"`
 		Kubernetes kubernetes.Place `yaml:"kubernetes,omitempty"`
 		Nodes      *int             `yaml:"nodes,omitempty"`
+		ClientsAt  []string         `yaml:"clients-at,flow,omitempty"`
+		DataAt     dataGroups       `yaml:"data-at,flow,omitempty"`
 		System     string           `yaml:"system,omitempty"`
 		Options    *systems.System  `yaml:"options,omitempty"`
-	}{Runtime: c.Runtime, Kubernetes: c.Kubernetes}
+	}{Runtime: c.Runtime, Kubernetes: c.Kubernetes, ClientsAt: names(c.clientsAt), DataAt: c.dataAt}
 	if _, external := c.external(); !external {
 		head.Nodes, head.System = &c.Nodes, c.System
 	}

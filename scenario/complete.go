@@ -70,7 +70,7 @@ func (s *Scenario) completeClient(d *strictyaml.Document) {
 func (s *Scenario) completeWorkload(d *strictyaml.Document) {
 	w := &s.Workload
 	if !d.Has(&w.Clients) {
-		w.Clients = clientsPerNode * s.Cluster.Nodes
+		w.Clients = clientsPerNode * max(1, len(s.serving()))
 	}
 	if kind, ok := workload.Find(w.Name); ok && !d.Has(&w.Mix) {
 		w.Mix = mixOf(kind)

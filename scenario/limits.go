@@ -60,6 +60,8 @@ func (s *Scenario) checkService(of *liveness.Service, d *strictyaml.Document) {
 	}
 	if places := append(s.Nodes(), liveness.Each); of.At != "" && !slices.Contains(places, of.At) {
 		d.Errorf(strictyaml.DidYouMean(of.At, places), []any{&of.At, of}, "there is no node %q", of.At)
+	} else if of.At != "" && of.At != liveness.Each && !s.Layout().Serves(of.At) {
+		d.Errorf("choose from "+strings.Join(s.serving(), ", "), []any{&of.At, of}, "%s serves no clients", of.At)
 	}
 	kind, known := workload.Find(s.Workload.Name)
 	if _, asked := kind.Mix[of.F]; known && of.F != "" && !asked {

@@ -26,13 +26,9 @@ func (s *Scenario) Connections() int {
 
 func (s *Scenario) named(g nemesis.Group) []string {
 	if len(g) == 0 {
-		return s.Nodes()
+		return s.serving()
 	}
-	names := make([]string, len(g))
-	for i, name := range g {
-		names[i] = string(name)
-	}
-	return names
+	return names(g)
 }
 
 // checkPlaces reports places that clients cannot have, and what a run requires of nodes without
@@ -45,6 +41,8 @@ func (s *Scenario) checkPlaces(d *strictyaml.Document) {
 			case !slices.Contains(nodes, string(*name)):
 				d.Errorf("the nodes are "+strings.Join(nodes, ", "), []any{name, g, w}, "there is no node %q, and clients stay "+
 					"at their nodes", *name)
+			case !s.Layout().Serves(string(*name)):
+				d.Errorf("add it to cluster.clients-at", []any{name, g, w}, "%s serves no clients", *name)
 			case slices.Contains((*g)[:i], *name):
 				d.Errorf("write it once", []any{name, g, w}, "%s is named twice", *name)
 			}

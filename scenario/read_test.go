@@ -53,7 +53,7 @@ func brokenSources(t *testing.T) (all []source) {
 	file := composeScenario(t, "")
 	for _, text := range []string{`{name: A, cluster: {runtime: x, nodes: 0}}`, `
 name: a
-cluster: {system: etcd, options: {flags: [x]}, runtime: process, kubernetes: {namespace: shop}}
+cluster: {system: etcd, options: {flags: [x]}, runtime: process, kubernetes: {namespace: shop}, data-at: n9}
 client: {driver: etcd, port: 1, options: {reads: x}}
 workload: {keys: 0, watchers: true, clients: 5, reads-at: [n9], aborts: 10%}
 nemesis:

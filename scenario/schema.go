@@ -231,6 +231,7 @@ func (g *schemer) cluster() schema {
 		"version":    schema{"type": "string", "description": "of the system, such as 3.6.12, if it has this option"},
 		"options":    schema{},
 	})
+	maps.Copy(properties, layoutSchema())
 	s := object(properties)
 	var rules []schema
 	for _, t := range Systems() {
@@ -249,8 +250,15 @@ func (g *schemer) cluster() schema {
 func (g *schemer) compose() schema {
 	s := g.structure(reflect.TypeFor[compose.Project]())
 	s["properties"].(schema)["runtime"] = enum(AutoRuntime, "docker")
+	maps.Copy(s["properties"].(schema), layoutSchema())
 	s["required"] = []string{"compose", "nodes"}
 	return s
+}
+
+// layoutSchema has the fields of a cluster that say what its nodes are for.
+func layoutSchema() schema {
+	nodes := oneOrMore(schema{"type": "string"})
+	return schema{"clients-at": nodes, "data-at": oneOrMore(nodes)}
 }
 
 func port() schema { return schema{"type": "integer", "minimum": 1, "maximum": 65535} }

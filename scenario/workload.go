@@ -24,7 +24,7 @@ type WorkloadSpec struct {
 	// Attempt is the time limit of a single attempt of clients that retry; 0: a quarter of Timeout.
 	Attempt time.Duration `yaml:"attempt,omitempty"`
 	// ReadsAt names the nodes at which clients read, and WritesAt those at which they do everything
-	// else. Left out: all.
+	// else. Left out: all that serve clients.
 	ReadsAt  nemesis.Group `yaml:"reads-at,flow,omitempty"`
 	WritesAt nemesis.Group `yaml:"writes-at,flow,omitempty"`
 	// ValueSize is how many bytes the system stores for each value, at least.
@@ -121,7 +121,7 @@ func (w *WorkloadSpec) check(d *strictyaml.Document) {
 
 // checkWatchers reports watchers that have nothing to read, or leave a node without other clients.
 func (s *Scenario) checkWatchers(d *strictyaml.Document) {
-	w, nodes := &s.Workload, s.Cluster.Nodes
+	w, nodes := &s.Workload, len(s.serving())
 	if !w.Watchers {
 		return
 	}

@@ -113,13 +113,18 @@ func (x observed) cutOff(node string, at time.Duration) string {
 		if len(all) == 0 {
 			all = slices.Concat(r.Groups...)
 		}
-		for _, group := range r.Groups {
-			switch {
-			case !slices.Contains(group, node) || 2*len(group) > len(all):
-			case 2*len(group) == len(all):
-				return checker.ShowList(slices.DeleteFunc(slices.Clone(all), func(n string) bool {
-					return slices.Contains(group, n)
-				}))
+		own := slices.IndexFunc(r.Groups, func(side []string) bool { return slices.Contains(side, node) })
+		if own < 0 {
+			continue
+		}
+		beyond := slices.Concat(slices.Delete(slices.Clone(r.Groups), own, own+1)...)
+		for _, group := range x.h.Header.Layout.Groups(all) {
+			switch lost := slices.DeleteFunc(slices.Clone(group), func(n string) bool { return !slices.Contains(beyond, n) }); {
+			case 2*len(lost) < len(group):
+			case 2*len(lost) == len(group):
+				return checker.ShowList(lost)
+			case len(group) < len(all):
+				return "the majority of " + checker.ShowList(group)
 			default:
 				return "the majority"
 			}

@@ -82,25 +82,14 @@ func (r reach) epoch(h *history.History, i interval) epoch {
 		}
 	}
 	for _, node := range r.nodes {
-		e.hasMajority[node] = e.majority(node, r.nodes)
+		e.hasMajority[node] = !e.down[node] && h.Header.Layout.Reaches(r.nodes, node, e.linked)
 	}
 	return e
 }
 
 func (e epoch) apart(a, b string) bool { return e.cut[[2]string{a, b}] || e.cut[[2]string{b, a}] }
 
-func (e epoch) majority(node string, nodes []string) bool {
-	if e.down[node] {
-		return false
-	}
-	reached := 1
-	for _, other := range nodes {
-		if other != node && !e.down[other] && !e.apart(node, other) {
-			reached++
-		}
-	}
-	return reached > len(nodes)/2
-}
+func (e epoch) linked(a, b string) bool { return !e.down[b] && !e.apart(a, b) }
 
 // anyMajority says whether some node reaches a majority.
 func (e epoch) anyMajority() bool {

@@ -58,7 +58,7 @@ func (k *timeline) serviceLimits() []Service {
 			all = append(all, s)
 			continue
 		}
-		for _, node := range k.reach.nodes {
+		for _, node := range k.h.Header.Layout.Serving(k.reach.nodes) {
 			all = append(all, Service{F: s.F, At: node, Unavailable: s.Unavailable})
 		}
 	}

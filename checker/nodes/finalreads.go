@@ -48,7 +48,7 @@ func (c FinalReads) Check(_ context.Context, h *history.History) checker.Check {
 		check.Message = "A final read cannot be parsed: " + err.Error() + "."
 		return check
 	}
-	f := finalReads{h: h, states: states, last: LastStates(states), nodes: Of(h), registers: registersOf(h)}
+	f := finalReads{h: h, states: states, last: LastStates(states), nodes: holding(h), registers: registersOf(h)}
 	check.Figures = map[string]float64{"nodes": float64(len(f.nodes)), "nodes_read": float64(len(f.last)),
 		"keys": float64(len(keysOf(states...)))}
 	stuck, doubts := f.laggards()
@@ -61,7 +61,7 @@ type finalReads struct {
 	h      *history.History
 	states []State  // all answers
 	last   []State  // the last state of each node
-	nodes  []string // all nodes of the cluster
+	nodes  []string // all nodes with data
 
 	registers map[string]*register // by key, for every key that an operation touched
 }
@@ -78,6 +78,9 @@ func Of(h *history.History) []string {
 	slices.Sort(nodes)
 	return slices.Compact(nodes)
 }
+
+// holding returns the nodes that hold data.
+func holding(h *history.History) []string { return h.Header.Layout.Holding(Of(h)) }
 
 func (f *finalReads) judge(found []checker.Anomaly, doubts []string) (checker.Verdict, string) {
 	alone := f.incomparable()

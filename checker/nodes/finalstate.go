@@ -65,7 +65,7 @@ func EndOf(h *history.History) End {
 		return End{}
 	}
 	last := LastStates(states)
-	return End{last, 2*len(last) > len(Of(h))}
+	return End{last, 2*len(last) > len(holding(h))}
 }
 
 // FirstRead returns the first of the reads that fetched the states, or nil.

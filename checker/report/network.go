@@ -10,6 +10,7 @@ import (
 // network says which nodes could communicate, according to the recorded faults.
 type network struct {
 	nodes   []string
+	layout  history.Layout
 	cuts    []cut
 	outages []outage
 	end     time.Duration
@@ -29,7 +30,7 @@ type outage struct {
 }
 
 func newNetwork(h *history.History, nodes []string) network {
-	n := network{nodes: nodes, end: h.End}
+	n := network{nodes: nodes, layout: h.Header.Layout, end: h.End}
 	for _, f := range h.Faults {
 		if refuted(f) {
 			continue // it had no effect: the links were open
@@ -116,16 +117,12 @@ func (n network) stopped(node string, t time.Duration) bool {
 	})
 }
 
-// majority says whether node can exchange messages with more than half of all nodes, counting
-// itself.
+// majority says whether node can exchange messages with more than half of the nodes with data,
+// counting itself.
 func (n network) majority(node string, t time.Duration) bool {
-	reach := 1
-	for _, other := range n.nodes {
-		if other != node && !n.stopped(other, t) && !n.cut(node, other, t) && !n.cut(other, node, t) {
-			reach++
-		}
-	}
-	return reach > len(n.nodes)/2
+	return n.layout.Majority(n.nodes, func(other string) bool {
+		return other == node || !n.stopped(other, t) && !n.cut(node, other, t) && !n.cut(other, node, t)
+	})
 }
 
 // edges are all times at which the answers of n may change.

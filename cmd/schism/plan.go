@@ -70,10 +70,24 @@ func places(s *scenario.Scenario) string {
 	return fmt.Sprintf(", which read at %s and write at %s", reads, writes)
 }
 
+// printLayout says what the nodes are for, unless they are all alike.
+func printLayout(out io.Writer, s *scenario.Scenario) {
+	layout := s.Layout()
+	var groups []string
+	for _, group := range layout.DataAt {
+		groups = append(groups, strings.Join(group, ", "))
+	}
+	if len(groups) > 0 {
+		fmt.Fprintf(out, "clients at %s; data at %s\n", strings.Join(layout.Serving(s.Nodes()), ", "),
+			strings.Join(groups, " and at "))
+	}
+}
+
 func printPlan(out io.Writer, p *scenario.Preview) {
 	w := p.Scenario.Workload
 	fmt.Fprintf(out, "%s, %s, %v, %d nodes, seed %d\n", p.Scenario.Name, w.Name, w.Duration, p.Scenario.Cluster.Nodes,
 		p.Scenario.Seed)
+	printLayout(out, p.Scenario)
 	if len(p.Scenario.Choice) > 0 {
 		fmt.Fprintf(out, "with %v\n", p.Scenario.Choice)
 	}

@@ -255,7 +255,7 @@ const fewestNodes = 3
 // smallerValues returns changes to fewer nodes, clients and keys. Each node keeps a client that
 // writes. Else a run tests nothing when a node without one leads, and no control is always valid.
 func smallerValues(s *scenario.Scenario, doc *yaml.Node) []edit {
-	clients := len(s.Nodes())
+	clients := len(s.Layout().Serving(s.Nodes()))
 	if s.Workload.Watchers {
 		clients *= 2
 	}

@@ -17,6 +17,9 @@ func (p *Project) CheckDisks(d *strictyaml.Document) {
 	}
 	for i := range p.Nodes {
 		node := p.project.Services[p.Nodes[i]]
+		if !p.Layout.Holds(node.Name) {
+			continue
+		}
 		for _, other := range p.project.ServiceNames() {
 			if what := p.sharedVolume(node, p.project.Services[other]); other != node.Name && what != "" {
 				d.Errorf("give each a volume of its own; if it has no data of "+node.Name+", let "+node.Name+

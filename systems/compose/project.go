@@ -16,6 +16,7 @@ import (
 	"schism/cluster"
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
+	"schism/history"
 	"schism/nemesis"
 	"schism/systems/commands"
 )
@@ -36,6 +37,8 @@ type Project struct {
 	Setup   commands.Setup    `yaml:"setup,omitempty"`
 	// Port serves the clients on each node; 0: each service has one of its own.
 	Port int `yaml:"-"`
+	// Layout says which nodes need that port, and which have data.
+	Layout history.Layout `yaml:"-"`
 
 	loaded  bool           // Load has run
 	project *types.Project // nil before Load, and if it failed
@@ -116,7 +119,7 @@ func (p *Project) checkNode(name *string, others []string, project *types.Projec
 	case service.NetworkMode != "" || service.Pid != "":
 		wrong("remove network_mode and pid from the service", "%s shares the network or the processes of something else, "+
 			"so that no fault can strike it alone", *name)
-	case p.Port == 0:
+	case p.Port == 0 && p.Layout.Serves(*name):
 		if nodePort(service) == 0 {
 			wrong("write client: {port: 5432}, for example", "the port at which %s serves clients is unknown: "+
 				"the compose file names %s", *name, portList(clientPorts(service)))

@@ -58,6 +58,10 @@ func (r *Reader) node(name string) cluster.Node {
 	return cluster.Node{Name: name, Cluster: r.Observer.Cluster}
 }
 
+// serving are the nodes for clients that the run still waits for, and holding those with data.
+func (r *Reader) serving() []string { return r.Observer.Layout.Serving(r.Observer.Present()) }
+func (r *Reader) holding() []string { return r.Observer.Layout.Holding(r.Observer.Present()) }
+
 // Read waits for the nodes to catch up. Then it reads each node's own state, if the system shows
 // it, and each key once more; process is the first number that is free. If the system does not
 // recover, that is recorded and is not an error: the checkers decide what they still can. If ctx
@@ -95,6 +99,9 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	}
 	_, missing, err := r.finalLooks(alive, process, func(ctx context.Context) ([]string, error) {
 		leader, err := r.Observer.Leader(ctx)
+		if err == nil && !r.Observer.Layout.Serves(leader) {
+			return r.serving(), nil
+		}
 		return []string{leader}, err
 	})
 	if r.Kind.Drains { // the states of the nodes do not show what is lost
@@ -143,7 +150,7 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 	}
 	bounded, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
-	for _, node := range r.Observer.Present() {
+	for _, node := range r.holding() {
 		missing := errors.New("no answer in time")
 		for {
 			err := system.Settled(bounded, r.node(node))
@@ -174,7 +181,7 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 // lookThroughAll reads every key through every node, and records how many keys it read. A run ends
 // with it if the system does not show the state of a node.
 func (r *Reader) lookThroughAll(ctx context.Context, process history.Process) error {
-	nodes := slices.DeleteFunc(r.Observer.Present(), func(node string) bool { return r.Observer.Exited(ctx, node) })
+	nodes := slices.DeleteFunc(r.serving(), func(node string) bool { return r.Observer.Exited(ctx, node) })
 	read, missing, err := r.finalLooks(ctx, process, func(context.Context) ([]string, error) { return nodes, nil })
 	if err != nil {
 		return err
@@ -219,7 +226,7 @@ func (r *Reader) finalStates(
 	for {
 		applied := make(map[uint64]bool)
 		missing := 0
-		nodes := r.Observer.Present()
+		nodes := r.holding()
 		for _, node := range nodes {
 			state, ok, err := r.finalState(ctx, system, process, node, reached.Commit)
 			if err != nil {

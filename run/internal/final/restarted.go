@@ -124,7 +124,8 @@ func (r *Reader) failures(ctx context.Context, nodes []string) (map[string]failu
 		f := failure{error: r.ready(ctx, node)}
 		f.ready = f.error == nil
 		// A read is also the second witness against the readiness check, which may itself be broken.
-		if (!f.ready || r.AllServed) && r.Kind.Look != nil && len(r.Keys) > 0 && ctx.Err() == nil {
+		readable := r.Observer.Layout.Serves(node) && r.Kind.Look != nil && len(r.Keys) > 0
+		if (!f.ready || r.AllServed) && readable && ctx.Err() == nil {
 			clients := make(map[string]workload.Client)
 			a, _, err := r.finalLook(ctx, clients, node, r.free, r.Kind.Look(r.Keys[0]), max(r.Timeout, slowRead))
 			switch {
@@ -149,7 +150,7 @@ func (r *Reader) ready(ctx context.Context, node string) error {
 	patient, cancel := context.WithTimeout(ctx, 2*slowRead)
 	defer cancel()
 	err := r.Observer.Program.CheckReady(patient, r.Observer.Cluster, node)
-	if err == nil && r.Observer.System != nil {
+	if err == nil && r.Observer.Polls(node) {
 		_, err = r.Observer.System.Status(patient, r.node(node))
 	}
 	if err != nil {

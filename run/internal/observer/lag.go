@@ -63,11 +63,11 @@ func (o *Observer) recovery(seen map[string]sighting) Recovery {
 	name := leaderOf(seen)
 	leader := seen[name]
 	if name == "" || leader.status.CommitUnknown { // after a restart, all nodes may be at index 0, without data
-		return notRecovered(o.Nodes)
+		return notRecovered(o.holding)
 	}
 	r := Recovery{Leader: name, Commit: leader.committed()}
 	there := 0
-	for _, node := range o.Nodes {
+	for _, node := range o.holding {
 		s, ok := seen[node]
 		// In a system without terms, a deposed leader may not know yet that it must follow.
 		rival := s.status.Term == 0 && s.status.Role.Role == leads && node != name
@@ -78,8 +78,8 @@ func (o *Observer) recovery(seen map[string]sighting) Recovery {
 			r.Behind = append(r.Behind, node)
 		}
 	}
-	if len(r.Behind) > 0 && 2*there <= len(o.Nodes) {
-		return notRecovered(o.Nodes)
+	if len(r.Behind) > 0 && 2*there <= len(o.holding) {
+		return notRecovered(o.holding)
 	}
 	return r
 }
@@ -103,7 +103,7 @@ const linkWait = 5 * time.Second
 func (o *Observer) WatchLags(ctx context.Context) error {
 	recorded := make(map[string]time.Time)
 	for wait.For(ctx, lagPoll) {
-		for _, node := range o.Nodes {
+		for _, node := range o.holding {
 			lag, stuck := o.stuck(node)
 			if !stuck || time.Since(recorded[node]) < nodes.StuckFor {
 				continue

@@ -58,6 +58,7 @@ type Config struct {
 	Program cluster.Program
 	Cluster cluster.Cluster
 	Nodes   []string
+	Layout  history.Layout         // only nodes with data are polled
 	Stall   time.Duration          // shortest stall that is recorded
 	Absent  func(node string) bool // reports nodes that the run no longer waits for; nil: none
 	Hang    func() time.Duration   // how long the disk has been busy with one write; nil: it never hangs
@@ -71,6 +72,7 @@ type Observer struct {
 	Clock   clock.Clock // of the run and its faults; Watch runs both clocks
 	Pace    clock.Clock // of the clients, which do not wait for the disk
 	polling polling
+	holding []string // the nodes with data
 
 	mu       sync.Mutex
 	record   func(history.Event) error // nil: recording has not begun
@@ -100,6 +102,7 @@ func New(c Config) *Observer {
 		Config:   c,
 		Clock:    clock.Clock{Hang: c.Hang},
 		polling:  pollingOf(c.System, len(c.Nodes)),
+		holding:  c.Layout.Holding(c.Nodes),
 		recorded: make(map[string]history.Role),
 		seen:     make(map[string]sighting),
 		still:    make(map[string]standstill),
@@ -110,6 +113,9 @@ func New(c Config) *Observer {
 // Present returns the nodes that the run still waits for.
 func (o *Observer) Present() []string { return slices.DeleteFunc(slices.Clone(o.Nodes), o.Absent) }
 
+// Polls reports whether the node is asked for its role.
+func (o *Observer) Polls(node string) bool { return o.System != nil && o.Layout.Holds(node) }
+
 // Timeout returns the time limit of one request to a node.
 func (o *Observer) Timeout() time.Duration { return o.polling.bound }
 
@@ -118,7 +124,7 @@ func (o *Observer) Watch(ctx context.Context) error {
 	errs := make([]error, len(o.Nodes)+2)
 	var watchers sync.WaitGroup
 	for i, node := range o.Nodes {
-		if o.System != nil {
+		if o.Polls(node) {
 			watchers.Go(func() { errs[i] = o.watchNode(ctx, node) })
 		}
 	}
@@ -309,7 +315,7 @@ func (o *Observer) describe() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var words []string
-	for _, node := range o.Nodes {
+	for _, node := range o.holding {
 		s, ok := o.seen[node]
 		switch {
 		case !ok:
@@ -389,7 +395,7 @@ func (o *Observer) CaughtUp(ctx context.Context) (best Recovery, err error) {
 	})
 	defer cancel()
 	o.ForgetStandstills()
-	best = notRecovered(o.Nodes)
+	best = notRecovered(o.holding)
 	err = o.await(ctx, "every node to apply what the leader has committed", func(seen map[string]sighting) bool {
 		if r := o.recovery(seen); len(r.Behind) <= len(best.Behind) {
 			best = r
@@ -401,7 +407,7 @@ func (o *Observer) CaughtUp(ctx context.Context) (best Recovery, err error) {
 
 // Answered reports whether the node has answered after that time.
 func (o *Observer) Answered(node string, since time.Time) bool {
-	if o.System == nil {
+	if !o.Polls(node) {
 		ctx, cancel := context.WithTimeout(context.Background(), o.polling.bound)
 		defer cancel()
 		return o.Program.CheckReady(ctx, o.Cluster, node) == nil
@@ -413,10 +419,10 @@ func (o *Observer) Answered(node string, since time.Time) bool {
 }
 
 // Back waits until a restarted node answers, leads or follows the leader, and has applied what the
-// leader had committed when the wait began. If the system does not report a leader, the node must
+// leader had committed when the wait began. A node that is not polled must
 // pass the readiness check.
 func (o *Observer) Back(ctx context.Context, node string) error {
-	if o.System == nil {
+	if !o.Polls(node) {
 		return o.Program.AwaitReady(ctx, o.Cluster, node, nil)
 	}
 	began := time.Now() // older answers may come from before the restart

@@ -17,16 +17,16 @@ import (
 func (o *Observer) Refused() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for _, node := range o.Nodes {
+	for _, node := range o.holding {
 		if !errors.As(o.seen[node].err, new(cluster.Failed)) {
 			return nil
 		}
 	}
-	return fmt.Errorf("the command leader fails on every node: %w", o.seen[o.Nodes[0]].err)
+	return fmt.Errorf("the command leader fails on every node: %w", o.seen[o.holding[0]].err)
 }
 
-// AwaitReady waits until every node follows the leader. If the system does not report a leader,
-// every node must pass the readiness check. The returned state is a description for the log.
+// AwaitReady waits until every node follows the leader. Nodes that are not polled
+// must pass the readiness check. The returned state is a description for the log.
 func (o *Observer) AwaitReady(ctx context.Context) (state string, err error) {
 	if o.System == nil {
 		return "every node is ready", o.allReady(ctx, o.Present())
@@ -34,6 +34,9 @@ func (o *Observer) AwaitReady(ctx context.Context) (state string, err error) {
 	leader, err := o.Leader(ctx)
 	if err == nil {
 		_, err = o.CaughtUp(ctx)
+	}
+	if err == nil {
+		err = o.allReady(ctx, slices.DeleteFunc(o.Present(), o.Polls))
 	}
 	if regional, ok := o.System.(systems.Regional); ok && regional.HasRegion() && err == nil {
 		_, err = o.RegionLeader(ctx)

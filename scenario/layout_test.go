@@ -1,0 +1,59 @@
+package scenario
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+)
+
+func layoutScenario(cluster, rest string) []byte {
+	return []byte("name: x\nclient: {driver: etcd}\ncluster: {image: db, ports: [client, peer], nodes: 6, " + cluster +
+		"}\n" + rest)
+}
+
+func TestParse_Layout(t *testing.T) {
+	for _, data := range []string{"[n1, n2, n3]", "[[n1, n2, n3], [n4]]", "[[n1], [n2]]", "n1"} {
+		s, err := Parse("s.yaml", layoutScenario("clients-at: [n4, n5], data-at: "+data, ""))
+		if err != nil {
+			t.Fatal(err)
+		}
+		written, err := s.Encode()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := against(t, compiled(t), written); err != nil {
+			t.Errorf("the schema refuses what a run writes: %v", err)
+		}
+		again, err := Parse("again.yaml", written)
+		if err != nil || !reflect.DeepEqual(again.Layout(), s.Layout()) {
+			t.Fatalf("%v: read again from\n%s", err, written)
+		}
+		ports := again.Program("").Ports
+		if got := strings.Join(again.Writers(), " "); got != "n4 n5" || again.Workload.Clients != 4 ||
+			strings.Join(ports[0].At, " ") != got || ports[1].At[0] != "n1" {
+			t.Errorf("%d clients at %s, ports %+v", again.Workload.Clients, got, ports)
+		}
+	}
+}
+
+func TestParse_LayoutMistakes(t *testing.T) {
+	const proxies = "clients-at: [n4, n5], data-at: [n1, n2, n3]"
+	for _, c := range []struct{ cluster, rest, want string }{
+		{"clients-at: n4", "", "clients-at needs data-at"},
+		{"data-at: [n1, n7]", "", `s.yaml:3:69: there is no node "n7"`},
+		{"data-at: [[n1, n2], [n2]]", "", "n2 is named twice"},
+		{"data-at: [[n1], [n2]], leader: a, settled: b, state: c", "", "these are 2 groups"},
+		{proxies, "workload: {reads-at: n1}", "n1 serves no clients"},
+		{proxies, "limits: {service: [{at: n1, unavailable: 1s}]}", "n1 serves no clients"},
+		{proxies, "nemesis: [{at: 1s, ask: {f: read, key: x, at: n1}}]", "n1 serves no clients"},
+		{proxies + ", leader: a", "nemesis: [{at: 1s, ask: {f: read, key: x, at: leader}}]", "the leader serves no"},
+		{proxies, "nemesis: [{at: 1s, for: 1s, power-loss: n4}]", "n4 holds no data"},
+		{proxies, "nemesis: [{at: 1s, for: 1s, full-disk: random(4)}]", "only 3 such nodes"},
+		{"data-at: [n1, n2]", "nemesis: [{at: 1s, for: 1s, kill: minority}]", "minority would pick 0 nodes"},
+	} {
+		_, err := Parse("s.yaml", layoutScenario(c.cluster, c.rest))
+		if err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s, %s:\ngot  %v\nwant %s", c.cluster, c.rest, err, c.want)
+		}
+	}
+}
