@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -69,19 +70,58 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	if line := crash.Find(text); line != nil {
 		return string(line)
 	}
-	text = bytes.TrimSpace(text)
+	text = bytes.TrimSpace(withoutUsage(text))
 	return string(text[bytes.LastIndexByte(text, '\n')+1:])
 }
 
 // LastLines returns the last eight lines of a log between two offsets, indented for an error
-// message.
+// message. A usage text does not count.
 func LastLines(log io.ReaderAt, from, to int64) string {
 	const maxBytes, maxLines = 4 << 10, 8
-	text, err := io.ReadAll(io.NewSectionReader(log, max(from, to-maxBytes), min(to-from, maxBytes)))
-	text = bytes.TrimSpace(text)
+	text, err := io.ReadAll(io.NewSectionReader(log, max(from, to-longestUsage), min(to-from, longestUsage)))
+	text = withoutUsage(text)
+	text = bytes.TrimSpace(text[max(0, len(text)-maxBytes):])
 	if err != nil || len(text) == 0 {
 		return " (none)"
 	}
 	lines := strings.Split(string(text), "\n")
 	return "\n    " + strings.Join(lines[max(0, len(lines)-maxLines):], "\n    ")
+}
+
+// longestUsage is the size of the longest log that may consist of an error and a usage text.
+const longestUsage = 64 << 10
+
+var (
+	usageStart = regexp.MustCompile(`(?mi)^([ \t]*usage( of .*)?:|[ \t]+--?\w)`)
+	usageFlag  = regexp.MustCompile(`(?m)^[ \t]+--?\w|\[-|\[(?i:options|flags)\]`)
+	// complaint matches the error that some programs print below the usage text.
+	complaint = regexp.MustCompile(`(?i)^(\S.*)?\b(error|fatal)\b`)
+)
+
+// withoutUsage removes the usage text with which a program hides the error above it. It only does
+// so near the beginning of a log, and if the text is as indented as a list of flags.
+func withoutUsage(log []byte) []byte {
+	const mostAbove = 30 // lines
+	at := usageStart.FindIndex(log)
+	if at == nil || len(log) >= longestUsage {
+		return log
+	}
+	above, usage := bytes.TrimSpace(log[:at[0]]), bytes.TrimRight(log[at[0]:], " \t\r\n")
+	var indented, other int
+	for line := range bytes.Lines(usage) {
+		switch {
+		case len(bytes.TrimSpace(line)) == 0:
+		case line[0] == ' ' || line[0] == '\t':
+			indented++
+		default:
+			other++
+		}
+	}
+	if len(above) == 0 || bytes.Count(above, []byte("\n")) > mostAbove || !usageFlag.Match(usage) || other > indented+2 {
+		return log
+	}
+	if last := usage[bytes.LastIndexByte(usage, '\n')+1:]; complaint.Match(last) {
+		return slices.Concat(above, []byte("\n"), last)
+	}
+	return above
 }

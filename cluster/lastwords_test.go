@@ -22,6 +22,28 @@ func TestLastWords(t *testing.T) {
 	}
 }
 
+func TestLastLines_Usage(t *testing.T) {
+	flags := strings.Repeat("  -id string\n    \tthe name of the node\n", 200)
+	for _, c := range [][2]string{
+		{"flag provided but not defined: -x\nUsage of ./store:\n" + flags, "flag provided but not defined: -x"},
+		{"no data folder\n" + flags, "no data folder"},
+		{"Error: unknown flag\nUsage:\n  store [flags]\n\nFlags:\n  -h, --help  help\n", "Error: unknown flag"},
+		{"old Python\nusage: store [-h]\nstore: error: no --x\n", "old Python\n    store: error: no --x"},
+		{"Usage: store [-h]\n", "Usage: store [-h]"},
+		{"started\nusage: 95%\nout of memory\n", "started\n    usage: 95%\n    out of memory"},
+		{"flags:\n  --id=1\na\nb\nc\nd\n", "flags:\n      --id=1\n    a\n    b\n    c\n    d"},
+	} {
+		log, want := c[0], c[1]
+		if got := LastLines(strings.NewReader(log), 0, int64(len(log))); got != "\n    "+want {
+			t.Errorf("%.60q: got %q, want %q", log, got, want)
+		}
+		last := strings.TrimSpace(want[strings.LastIndexByte(want, '\n')+1:])
+		if got := LastWords(strings.NewReader(log), 0, int64(len(log))); got != last {
+			t.Errorf("%.60q: the last words are %q, want %q", log, got, last)
+		}
+	}
+}
+
 func TestLastLines(t *testing.T) {
 	const before = "said in the life before\n"
 	for log, want := range map[string]string{
