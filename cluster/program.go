@@ -18,6 +18,9 @@ type Program struct {
 	// Binary is the absolute path of an executable on this machine. It may need shared libraries;
 	// all other files come from Files.
 	Binary string
+	// Tools are the absolute paths of more programs on this machine, which commands on the nodes of a
+	// Binary need. Exec finds them by their names, with every runtime.
+	Tools []string
 	// Image names a container image, such as "redis:7.2". An engine that lacks it pulls it. It keeps
 	// its entrypoint, user and volumes. The process runtime cannot run one.
 	Image string
@@ -47,6 +50,12 @@ type Program struct {
 	// Data is the folder in which an image keeps its data; empty: its volume if it has just one,
 	// else /data. A binary gets to know its own by View.Data.
 	Data string
+
+	// Restart returns the arguments and the environment of a node that has run before; nil: the same
+	// as at its first start.
+	Restart func(View) Setup
+	// InOrder starts each node only when the one before it is ready. Restarts have no order.
+	InOrder bool
 
 	Ready Readiness
 }
@@ -78,6 +87,8 @@ type View struct {
 	Data   string                       // a directory that survives kill and restart
 	Listen map[string]string            // port name → host:port
 	Dial   map[string]map[string]string // node → port name → host:port; this node included
+	// Restart is for Program.Restart, which may set it for its templates. A runtime never does.
+	Restart bool
 }
 
 // Setup is what a program needs on one node.
@@ -118,11 +129,6 @@ func (p Program) NeedsContainers() error {
 		}
 	}
 	return nil
-}
-
-// Calls reports whether the command begins with the program's own binary, by its path or its name.
-func (p Program) Calls(command []string) bool {
-	return p.Binary != "" && (command[0] == p.Binary || command[0] == filepath.Base(p.Binary))
 }
 
 // Sketch returns views of the nodes with invented addresses, to check settings before there is a
@@ -182,5 +188,5 @@ func (p Program) Check() error {
 	if port, _, _ := strings.Cut(p.Ready.HTTP, "/"); p.Ready.HTTP != "" && !names[port] {
 		wrong("the readiness check asks port %q, which the program does not have", port)
 	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, p.checkTools())...)
 }

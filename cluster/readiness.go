@@ -50,9 +50,15 @@ func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <
 	defer cancel()
 	missing := errors.New("no attempt was completed")
 	for pause := 2 * time.Millisecond; ; pause = min(2*pause, longestPoll) {
-		err := p.CheckReady(limited, c, node)
+		err := p.setUp(limited, c, node)
+		if err == nil {
+			err = p.CheckReady(limited, c, node)
+		}
 		if err == nil {
 			return nil
+		}
+		if errors.Is(err, ErrNoProgram) {
+			return fmt.Errorf("not ready: %w", err)
 		}
 		// A dialer notices the deadline before limited has ended.
 		if end, _ := limited.Deadline(); limited.Err() == nil && time.Now().Before(end) {
@@ -71,14 +77,17 @@ func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <
 	}
 }
 
+// setUp is no part of CheckReady, which a later run on the same cluster calls too.
+func (p Program) setUp(ctx context.Context, c Cluster, node string) error {
+	if p.Ready.Setup == nil {
+		return nil
+	}
+	return p.Ready.Setup(ctx, Node{Name: node, Cluster: c})
+}
+
 // CheckReady asks once whether a node of c meets the readiness check.
 func (p Program) CheckReady(ctx context.Context, c Cluster, node string) error {
 	n := Node{Name: node, Cluster: c}
-	if p.Ready.Setup != nil {
-		if err := p.Ready.Setup(ctx, n); err != nil {
-			return err
-		}
-	}
 	if err := p.accepts(ctx, c, node); err != nil {
 		return err
 	}

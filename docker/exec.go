@@ -44,12 +44,14 @@ func (n *node) exec(ctx context.Context, command []string) (output string, err e
 		return "", fmt.Errorf("%s cannot run: the node is %s", command[0], state)
 	}
 	inside := command
-	if n.cluster.spec.Program.Calls(command) {
+	if tool := n.cluster.spec.Program.Tool(command); tool != "" {
+		inside = append([]string{toolPath(tool)}, command[1:]...)
+	} else if n.cluster.spec.Program.Calls(command) {
 		inside = append([]string{binaryPath}, command[1:]...)
 	}
 	engine := n.cluster.runtime.engine
 	options := container.ExecOptions{Cmd: inside, AttachStdout: true, AttachStderr: true}
-	created, err := engine.ContainerExecCreate(ctx, n.container, options)
+	created, err := engine.ContainerExecCreate(ctx, n.id(), options)
 	if err != nil {
 		return "", fmt.Errorf("%s cannot run: %w", command[0], err)
 	}

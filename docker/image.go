@@ -192,7 +192,10 @@ func (c *Cluster) chooseImage(ctx context.Context) (err error) {
 	c.data = dataPath
 	switch {
 	case program.Binary != "":
-		c.image, err = c.runtime.nodeImage(ctx, program.Binary, c.spec.Log)
+		tools, err := toolFiles(ctx, program.Tools)
+		if err == nil {
+			c.image, err = c.runtime.nodeImage(ctx, program.Binary, c.spec.Log, tools...)
+		}
 		return err
 	case program.Build != nil:
 		c.image, err = c.runtime.builtImage(ctx, program.Build, c.spec.Log)

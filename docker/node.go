@@ -42,6 +42,9 @@ type node struct {
 
 	mu      sync.Mutex // held during a start or a kill
 	current *life      // the last start; nil before the first
+
+	renewing sync.Mutex // held while container changes: see renew
+	former   string     // the container of its first start, once it has another one
 }
 
 // life is one run of the node's container, from its start to its exit.
@@ -73,6 +76,9 @@ func (n *node) start(ctx context.Context) error {
 	defer n.mu.Unlock()
 	if !n.current.over() {
 		return errors.New("cannot start it: it is already running")
+	}
+	if err := n.renew(ctx); err != nil {
+		return err
 	}
 	next, err := n.attach(ctx)
 	if err != nil {
@@ -214,7 +220,7 @@ func (r *Runtime) killContainer(ctx context.Context, id string) error {
 }
 
 func (n *node) state(ctx context.Context) (cluster.State, error) {
-	seen, err := n.cluster.runtime.engine.ContainerInspect(ctx, n.container)
+	seen, err := n.cluster.runtime.engine.ContainerInspect(ctx, n.id())
 	if err != nil {
 		return "", fmt.Errorf("cannot inspect it: %w", err)
 	}
@@ -232,8 +238,8 @@ func (n *node) state(ctx context.Context) (cluster.State, error) {
 func (n *node) remove(ctx context.Context) error {
 	// This comes first, because the log is only complete if the container exits before it is removed.
 	err := n.kill(ctx)
-	err = errors.Join(err, n.removeContainer(ctx, &n.container))
-	if n.container == "" {
+	err = errors.Join(err, n.removeContainer(ctx, &n.container), n.removeContainer(ctx, &n.former))
+	if n.container == "" && n.former == "" {
 		err = errors.Join(err, n.removeVolume(ctx, &n.volume))
 	}
 	if n.log != nil {

@@ -105,25 +105,18 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	})
 }
 
-// allReady returns when every node is ready. It gives up all nodes with the first that fails:
-// without it the others may never be ready.
+// allReady calls ready for each node, and returns when every node is ready.
 func (c *Cluster) allReady(ctx context.Context, ready func(*node, context.Context) error) error {
 	if err := c.join(ctx); err != nil {
 		return err
 	}
-	ctx, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	err := nodeset.Each(c.nodes, func(n *node) error {
-		err := ready(n, ctx)
-		if err != nil {
-			fail(fmt.Errorf("%s: %w", n.name, err))
+	return c.spec.StartAll(ctx, func(ctx context.Context, name string) error {
+		n, _ := c.node(name) // the nodes are those of the spec
+		if err := ready(n, ctx); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
 		}
-		return err
+		return nil
 	})
-	if err != nil {
-		return context.Cause(ctx)
-	}
-	return nil
 }
 
 // createNetwork comes before all containers and volumes: the engine refuses a second network of the
@@ -278,6 +271,22 @@ func (c *Cluster) createNode(ctx context.Context, n *node) error {
 		}
 	}
 	setup := c.spec.Program.Setup(c.view(n))
+	config, host := n.configure(setup)
+	if n.container, err = c.create(ctx, c.name(n.name), config, host, nil); err != nil {
+		return fmt.Errorf("cannot create its container: %w", err)
+	}
+	if err := n.mountVolumes(ctx); err != nil {
+		return err
+	}
+	if err := n.place(ctx, setup.Files); err != nil || !c.spec.FaultyDisks {
+		return err
+	}
+	return n.saveDisk(ctx)
+}
+
+// configure describes the node's own container.
+func (n *node) configure(setup cluster.Setup) (*container.Config, *container.HostConfig) {
+	c := n.cluster
 	config := &container.Config{
 		Image:  c.image,
 		Labels: c.labels(n.name, roleNode),
@@ -297,16 +306,7 @@ func (c *Cluster) createNode(ctx context.Context, n *node) error {
 		config.Entrypoint, config.WorkingDir = []string{binaryPath}, c.data
 		host.CapDrop, host.SecurityOpt = []string{"ALL"}, []string{"no-new-privileges"}
 	}
-	if n.container, err = c.create(ctx, c.name(n.name), config, host, nil); err != nil {
-		return fmt.Errorf("cannot create its container: %w", err)
-	}
-	if err := n.mountVolumes(ctx); err != nil {
-		return err
-	}
-	if err := n.place(ctx, setup.Files); err != nil || !c.spec.FaultyDisks {
-		return err
-	}
-	return n.saveDisk(ctx)
+	return config, host
 }
 
 func (c *Cluster) create(ctx context.Context, name string, config *container.Config, host *container.HostConfig,

@@ -78,22 +78,17 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	if err := c.checkProbes(ctx, cluster.AllLinks(c.Nodes()), firstProbe); err != nil {
 		c.spec.Log("! %v", err) // faults of processes and clocks still work
 	}
-	ctx, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	err = nodeset.Each(c.nodes, func(n *node) error {
+	return c.spec.StartAll(ctx, func(ctx context.Context, name string) error {
+		n, _ := c.node(name) // the nodes are those of the spec
 		err := n.program.begin(ctx)
 		if err == nil {
 			err = n.awaitReady(ctx)
 		}
 		if err != nil {
-			fail(fmt.Errorf("%s: %w", n.Name, err)) // the others may never be ready without it
+			return fmt.Errorf("%s: %w", name, err)
 		}
-		return err
+		return nil
 	})
-	if err != nil {
-		return context.Cause(ctx)
-	}
-	return nil
 }
 
 // startAgents starts a pod on each machine that has nodes, and in it an agent for each of them.
@@ -117,8 +112,10 @@ func (c *Cluster) startAgents(ctx context.Context) error {
 			if err == nil {
 				err = c.sendSchism(ctx, name)
 			}
-			if binary := c.spec.Program.Binary; err == nil && binary != "" && binary != c.runtime.Binary {
-				err = c.send(ctx, name, binary, c.atAgents())
+			for _, program := range c.programs() {
+				if err == nil && program != c.runtime.Binary {
+					err = c.send(ctx, name, program, c.atAgents(program))
+				}
 			}
 			if err != nil {
 				return fmt.Errorf("agent on machine %s: %w", machine, err)

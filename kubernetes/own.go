@@ -75,12 +75,12 @@ func (p *ownProgram) prepareOnDisk(ctx context.Context) error {
 func (p *ownProgram) prepare(ctx context.Context) error {
 	c := p.cluster
 	p.setup = c.spec.Program.Setup(p.view())
-	if binary := c.spec.Program.Binary; binary != "" {
-		into := netagent.Place{Container: p.id, Folder: folder}
-		if _, err := p.Agent.Ask(ctx, netagent.Request{Do: netagent.Install, From: c.atAgents(), Into: into}); err != nil {
-			return fmt.Errorf("cannot copy %s into its pod: %w", binary, err)
+	for _, program := range c.programs() {
+		install := netagent.Request{Do: netagent.Install, From: c.atAgents(program),
+			Into: netagent.Place{Container: p.id, Folder: folder}}
+		if _, err := p.Agent.Ask(ctx, install); err != nil {
+			return fmt.Errorf("cannot copy %s into its pod: %w", program, err)
 		}
-		p.setup.Args = append([]string{binary}, p.setup.Args...)
 	}
 	for name, content := range p.setup.Files {
 		if !path.IsAbs(name) {
@@ -95,30 +95,56 @@ func (p *ownProgram) prepare(ctx context.Context) error {
 	return nil
 }
 
-func (p *ownProgram) binary() string {
-	return path.Join(folder, path.Base(p.cluster.atAgents()))
+// programs are those that each pod gets from this machine.
+func (c *Cluster) programs() []string {
+	if c.spec.Program.Binary == "" {
+		return nil
+	}
+	return append([]string{c.spec.Program.Binary}, c.spec.Program.Tools...)
 }
 
-// atAgents is where the agent pods have the binary of the nodes. It goes to each machine only once,
+// atAgents is where the agent pods have one of the programs. It goes to each machine only once,
 // because the way through the API server is slow.
-func (c *Cluster) atAgents() string {
-	if c.spec.Program.Binary == c.runtime.Binary {
+func (c *Cluster) atAgents(program string) string {
+	if program == c.runtime.Binary {
 		return Program
 	}
-	return path.Join(folder, "nodes", filepath.Base(c.spec.Program.Binary))
+	return path.Join(folder, "nodes", filepath.Base(program))
 }
 
 // command gives a command the environment and the folder of the program.
-func (p *ownProgram) command(given []string) []string {
-	dir := p.cluster.data()
-	if p.cluster.spec.Program.InContainer() {
+func (p *ownProgram) command(given []string) []string { return p.commandWith(p.setup.Env, given) }
+
+func (p *ownProgram) commandWith(env, given []string) []string {
+	c := p.cluster
+	dir, script := c.data(), `cd "$0" && exec env "$@"`
+	if c.spec.Program.InContainer() {
 		dir = "." // an image has its own
 	}
-	all := append([]string{"sh", "-c", `cd "$0" && exec env "$@"`, dir}, p.setup.Env...)
-	if p.cluster.spec.Program.Calls(given) {
-		all, given = append(all, p.binary()), given[1:]
+	if len(c.spec.Program.Tools) > 0 {
+		script = `PATH=` + folder + `:$PATH; ` + script
+	}
+	all := append([]string{"sh", "-c", script, dir}, env...)
+	brought := c.spec.Program.Tool(given)
+	if c.spec.Program.Calls(given) {
+		brought = c.spec.Program.Binary
+	}
+	if brought != "" {
+		all, given = append(all, path.Join(folder, path.Base(c.atAgents(brought)))), given[1:]
 	}
 	return append(all, given...)
+}
+
+// startCommand returns the command that starts the program now.
+func (p *ownProgram) startCommand() []string {
+	program, setup := p.cluster.spec.Program, p.setup
+	if program.Restart != nil && p.current != nil {
+		setup = program.Restart(p.view())
+	}
+	if program.Binary != "" {
+		setup.Args = append([]string{program.Binary}, setup.Args...)
+	}
+	return p.commandWith(setup.Env, setup.Args)
 }
 
 func (p *ownProgram) start(ctx context.Context) error {
@@ -126,7 +152,7 @@ func (p *ownProgram) start(ctx context.Context) error {
 		return errors.New("cannot start it: it is already running")
 	}
 	c := p.cluster
-	s, err := c.runtime.API.exec(ctx, c.namespace, p.pod, p.container, p.command(p.setup.Args))
+	s, err := c.runtime.API.exec(ctx, c.namespace, p.pod, p.container, p.startCommand())
 	if err != nil {
 		return fmt.Errorf("cannot start it: %w", err)
 	}

@@ -2,9 +2,11 @@ package run
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
+	"schism/cluster"
 	"schism/internal/waiting"
 	"schism/run/internal/wait"
 )
@@ -15,7 +17,10 @@ func (r *run) ready(ctx context.Context) error {
 	defer cancel()
 	began := time.Now()
 	waiting.Next(ctx, "the cluster to become ready")
-	go wait.Once(ctx, func() bool { return time.Since(began) > refusalTime && r.watch.Refused() != nil }, cancel)
+	go wait.Once(ctx, func() bool {
+		refused := r.watch.Refused()
+		return refused != nil && (time.Since(began) > refusalTime || errors.Is(refused, cluster.ErrNoProgram))
+	}, cancel)
 	state, err := r.watch.AwaitReady(ctx)
 	if refused := r.watch.Refused(); err != nil && refused != nil {
 		return fmt.Errorf("%w; it must print who leads, or nothing: try it on a node", refused)

@@ -8,7 +8,11 @@ import (
 	"schism/clients"
 	"schism/clients/exec"
 	"schism/cluster"
+	"schism/cluster/templates"
 	"schism/configs/strictyaml"
+	"schism/nemesis"
+	"schism/systems/commands"
+	"schism/systems/program"
 	"schism/workload"
 )
 
@@ -27,10 +31,26 @@ func (s *Scenario) complete(d *strictyaml.Document) {
 			file.Load(d)
 		}
 	}
+	s.findTools(d)
 	s.Cluster.chooseRuntime()
 	s.Client.chooseDriver(s.Cluster.System, d)
 	s.completeClient(d)
 	s.completeWorkload(d)
+}
+
+// findTools finds the programs that commands name by a path from the scenario.
+func (s *Scenario) findTools(d *strictyaml.Document) {
+	system, ok := commands.Without(s.Cluster.Options).(*program.Settings)
+	if !ok {
+		return
+	}
+	var scheduled []templates.Command
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if run, ok := step.Fault.(*nemesis.Run); ok {
+			scheduled = append(scheduled, run.Command)
+		}
+	})
+	system.FindTools(d, scheduled...)
 }
 
 // chooseRuntime replaces auto if only one runtime can run the system.
@@ -73,6 +93,9 @@ func (s *Scenario) completeWorkload(d *strictyaml.Document) {
 		w.Clients = clientsPerNode * max(1, len(s.serving()))
 	}
 	if kind, ok := workload.Find(w.Name); ok && !d.Has(&w.Mix) {
+		if driver := s.Client.Options; driver != nil && driver.Operations().Mix(kind) != nil {
+			kind.Mix = driver.Operations().Mix(kind) // else checkClient reports what the driver lacks
+		}
 		w.Mix = mixOf(kind)
 	}
 	if m, err := judge.FindModel(s.ModelName()); err == nil && !d.Has(&s.Checks) {

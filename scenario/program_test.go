@@ -105,7 +105,7 @@ func TestProgram_Errors(t *testing.T) {
 		"no ports": {"  ports: {client: 4222, peer: 6222}\n", "", "the program has no ports (write ports: {client: 6379}"},
 		"port 0":   {"4222", "0", "s.yaml:5:19: invalid port 0 (1 to 65535; to let schism choose, write a list"},
 		"one port": {"6222}", "4222}", "client and peer are the same port"},
-		"template": {"{{.Node}}", "{{.Name}", `s.yaml:6:12: bad character U+007D '}' (known: .Node, .Data`},
+		"template": {"{{.Node}}", "{{.Name}", `s.yaml:6:12: bad character U+007D '}' (known: .Node, .Number`},
 		"a peer that only some nodes have": {command, "  command: '{{(index .Peers 1).Name}} {{if eq .Node " +
 			"\"n3\"}}{{.Prot}}{{end}}'\n",
 			"s.yaml:6:12: there is no .Prot"},

@@ -2,6 +2,7 @@ package process
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/cluster"
@@ -69,14 +71,18 @@ func (n *node) exec(ctx context.Context, command []string) (string, error) {
 	if state != cluster.Running {
 		return "", fmt.Errorf("%s cannot run: the node is %s", command[0], state)
 	}
-	program := command[0]
-	if own := n.cluster.spec.Program; own.Calls(command) {
+	own := n.cluster.spec.Program
+	program := cmp.Or(own.Tool(command), command[0])
+	if own.Calls(command) {
 		program = own.Binary
 	}
 	var stdout, stderr bytes.Buffer
 	cmd := n.command(ctx, program, command[1:])
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	cmd.WaitDelay = outputTime
+	for _, tool := range own.Tools { // a script finds them by their names, as in a container
+		cmd.Env = append(cmd.Env, "PATH="+filepath.Dir(tool)+":"+lastPath(cmd.Env))
+	}
 	if err := n.cluster.forker.start(cmd, n.current().pid()); err != nil {
 		return "", err
 	}
@@ -89,6 +95,16 @@ func (n *node) exec(ctx context.Context, command []string) (string, error) {
 		return stdout.String(), cluster.CommandError(command, cmd.ProcessState.String(), stdout.String(), stderr.String())
 	}
 	return stdout.String(), nil
+}
+
+// lastPath returns the value of PATH in an environment, in which the last one counts.
+func lastPath(env []string) (path string) {
+	for _, variable := range env {
+		if value, ok := strings.CutPrefix(variable, "PATH="); ok {
+			path = value
+		}
+	}
+	return path
 }
 
 // command prepares a process that runs in the node's data directory.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"sync"
 	"syscall"
@@ -67,8 +68,12 @@ func (n *node) start(ctx context.Context, ready func(context.Context, *proc) err
 	if n.ended {
 		return errClosed
 	}
+	setup := n.setup
+	if restart := n.cluster.spec.Program.Restart; restart != nil && n.current() != nil {
+		setup = restart(n.view)
+	}
 	for try := 1; ; try++ {
-		err := n.tryStart(ctx, ready)
+		err := n.tryStart(ctx, setup, ready)
 		if !portTaken(err) || try == startTries {
 			return err
 		}
@@ -80,14 +85,14 @@ func (n *node) start(ctx context.Context, ready func(context.Context, *proc) err
 	}
 }
 
-func (n *node) tryStart(ctx context.Context, ready func(context.Context, *proc) error) error {
+func (n *node) tryStart(ctx context.Context, setup cluster.Setup, ready func(context.Context, *proc) error) error {
 	if p := n.current(); p != nil && !p.gone() {
 		return fmt.Errorf("node %s is already running as process %d", n.name, p.pid())
 	}
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("node %s: %w", n.name, err)
 	}
-	p, err := n.fork()
+	p, err := n.fork(setup)
 	if err != nil {
 		return fmt.Errorf("cannot start node %s: %w", n.name, err)
 	}
@@ -99,13 +104,14 @@ func (n *node) tryStart(ctx context.Context, ready func(context.Context, *proc) 
 }
 
 // fork starts the process.
-func (n *node) fork() (*proc, error) {
+func (n *node) fork(setup cluster.Setup) (*proc, error) {
 	log, logged, err := openLog(n.log)
 	if err != nil {
 		return nil, err
 	}
 	defer log.Close() // the child has its own copy
-	cmd := n.command(context.Background(), n.cluster.spec.Program.Binary, n.setup.Args)
+	cmd := n.command(context.Background(), n.cluster.spec.Program.Binary, setup.Args)
+	cmd.Env = append(os.Environ(), setup.Env...)
 	cmd.Stdout, cmd.Stderr = log, log
 	releaseAll(n.ports)
 	if err := n.cluster.forker.start(cmd, 0); err != nil {

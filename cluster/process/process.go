@@ -91,7 +91,10 @@ func (r Runtime) start(ctx context.Context, spec cluster.Spec) (*running, error)
 	c := &running{spec: spec, nodes: map[string]*node{}, ports: map[string]map[string]*reservation{}}
 	err := c.prepare(r.temp())
 	if err == nil {
-		err = c.startAll(ctx)
+		err = spec.StartAll(ctx, func(ctx context.Context, name string) error {
+			n := c.nodes[name]
+			return n.start(ctx, n.awaitReady)
+		})
 	}
 	if err != nil {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeWithin)
@@ -99,24 +102,6 @@ func (r Runtime) start(ctx context.Context, spec cluster.Spec) (*running, error)
 		return nil, errors.Join(err, c.Close(ctx))
 	}
 	return c, nil
-}
-
-// startAll stops the start of all nodes when one fails, because the others may never become ready
-// without it.
-func (c *running) startAll(ctx context.Context) error {
-	ctx, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	err := c.each(func(n *node) error {
-		err := n.start(ctx, n.awaitReady)
-		if err != nil {
-			fail(err)
-		}
-		return err
-	})
-	if err != nil {
-		return context.Cause(ctx)
-	}
-	return nil
 }
 
 func (r Runtime) temp() string {

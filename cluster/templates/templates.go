@@ -1,7 +1,7 @@
 // Package templates reads the texts of a scenario that differ from node to node: command lines,
 // environment variables, files. They are Go templates:
 //
-//	--name={{.Node}} --data={{.Data}} --routes={{range .Peers}}nats://{{.}}:6222,{{end}}
+//	--name={{.Node}} --data={{.Data}} --routes={{list .Peers "nats://{peer}"}}
 //
 // They can also have environment variables of schism: ${PASSWORD}.
 package templates
@@ -9,8 +9,10 @@ package templates
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"regexp"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -28,7 +30,7 @@ func (t Text) Render(v cluster.View) (string, error) {
 }
 
 func (t Text) execute(v cluster.View) (string, error) {
-	parsed, err := template.New("text").Parse(string(t))
+	parsed, err := template.New("text").Funcs(template.FuncMap{"list": list}).Parse(string(t))
 	var out strings.Builder
 	if err == nil {
 		err = parsed.Execute(&out, newNode(v))
@@ -64,8 +66,9 @@ func Hint(err error) string {
 	if template := (*Error)(nil); !errors.As(err, &template) {
 		return ""
 	}
-	return `known: .Node, .Data, .Host, .Addr "client", .Port "client", and .Peers and .Nodes, each with .Name, .Host, ` +
-		`.Addr and .Port`
+	return `known: .Node, .Number, .Index, .Data, .Host, .Addr "client", .Port "client", .Bootstraps, .Joins, ` +
+		`.Restart, list .Peers "{name}={client}"; .First and each of .Peers and .Nodes have .Name, .Number, .Index, ` +
+		`.Host, .Addr and .Port`
 }
 
 // Node is the data of a template: the node that the text is for.
@@ -75,18 +78,30 @@ type Node struct {
 	Peer
 	Nodes []Peer // all nodes, in order, this one too
 	Peers []Peer // all others
+	First Peer   // the first of Nodes
+
+	Restart    bool // the node has run before
+	Bootstraps bool // this is the first start of the first node
+	Joins      bool // this is the first start of another node
 }
 
 // Peer is a node with its addresses, as another node sees them.
 type Peer struct {
 	Name      string
+	Number    int               // its place among the nodes, from 1
+	Index     int               // the same, from 0
 	addresses map[string]string // port name → host:port
 }
 
 func newNode(v cluster.View) Node {
-	n := Node{Node: v.Node, Data: v.Data, Peer: Peer{v.Node, v.Listen}}
-	for _, name := range v.Nodes {
-		peer := Peer{name, v.Dial[name]}
+	index := slices.Index(v.Nodes, v.Node)
+	n := Node{Node: v.Node, Data: v.Data, Peer: Peer{v.Node, index + 1, index, v.Listen},
+		Restart: v.Restart, Bootstraps: index == 0 && !v.Restart, Joins: index > 0 && !v.Restart}
+	for i, name := range v.Nodes {
+		peer := Peer{name, i + 1, i, v.Dial[name]}
+		if i == 0 {
+			n.First = peer
+		}
 		n.Nodes = append(n.Nodes, peer)
 		if name != v.Node {
 			n.Peers = append(n.Peers, peer)
@@ -111,7 +126,8 @@ func (p Peer) Host() string {
 func (p Peer) Addr(port string) (string, error) {
 	address, ok := p.addresses[port]
 	if !ok {
-		return "", fmt.Errorf("there is no port named %s", port)
+		return "", fmt.Errorf("there is no port named %s, only %s", port,
+			strings.Join(slices.Sorted(maps.Keys(p.addresses)), ", "))
 	}
 	return address, nil
 }

@@ -26,7 +26,12 @@ func TestCommand_Args(t *testing.T) {
 		"--dir {{.Data}}/x -v":              {"--dir", "/tmp/my data/x", "-v"},
 		`sh -c 'a | b; "c"' "it's" a\ b ''`: {"sh", "-c", `a | b; "c"`, "it's", "a b", ""},
 		`"\"\$\n"`:                          {`"$\n`},
-		"one\ntwo":                          {"one", "two"},
+		`{{.Number}} {{.Index}} {{.First.Name}} {{.First.Addr "client"}}`: {"2", "1", "n1", "10.0.0.1:4222"},
+		`{{list .Peers "{client}"}}`:                                      {"10.0.0.1:4222,10.0.0.3:4222"},
+		`{{list .Peers "{name}:{number}:{index}=x://{host}/{client.port}" " "}}`: {
+			"n1:1:0=x://10.0.0.1/4222", "n3:3:2=x://10.0.0.3/4222"},
+		`'[{{list .Peers "{\"id\":{number}}"}}]'`: {`[{"id":1},{"id":3}]`},
+		"one\ntwo": {"one", "two"},
 	} {
 		if got, err := NewCommand(line).Args(view); err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s\ngot  %q, %v\nwant %q", line, got, err, want)
@@ -38,6 +43,21 @@ func TestCommand_Args(t *testing.T) {
 	}
 }
 
+func TestText_Starts(t *testing.T) {
+	const text = Text("{{if .Bootstraps}}bootstrap{{end}}{{if .Joins}}join{{end}}{{if .Restart}}again{{end}}")
+	for _, c := range []struct {
+		node    string
+		restart bool
+		want    string
+	}{{"n1", false, "bootstrap"}, {"n3", false, "join"}, {"n1", true, "again"}, {"n3", true, "again"}} {
+		v := view
+		v.Node, v.Restart = c.node, c.restart
+		if got, err := text.Render(v); err != nil || got != c.want {
+			t.Errorf("%+v: got %q, %v", c, got, err)
+		}
+	}
+}
+
 func TestCommand_Errors(t *testing.T) {
 	for line, want := range map[string]string{
 		"a | b":                    "no shell runs this command, but it has a |",
@@ -46,7 +66,9 @@ func TestCommand_Errors(t *testing.T) {
 		"it's":                     "a ' without its end",
 		`a \`:                      "ends with a backslash",
 		"{{.Nod}}":                 "there is no .Nod",
-		"{{.Addr \"peer\"}}":       "there is no port named peer",
+		"{{.Addr \"peer\"}}":       "there is no port named peer, only client",
+		`{{list .Peers "{peer}"}}`: "list has no {peer}, only {client.port} {client} {host} {index} {name} {number}",
+		`{{list .Peers "client"}}`: "is the same for each node",
 		"a\n{{range .Peers}}x":     "line 2: unexpected EOF",
 		"{{index .Peers 2}}":       "slice index out of range",
 		"{{.Node}} {{nonsense 1}}": "function \"nonsense\" not defined",

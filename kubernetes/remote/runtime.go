@@ -53,6 +53,9 @@ func programs(ctx context.Context, job cluster.Job, architecture string) (all []
 	case nodes.Binary != "" && nodes.Binary != job.Binary: // the scenario has its path, or a name on the PATH
 		all = append(all, Program{From: nodes.Binary, To: nodes.Binary})
 	}
+	for _, tool := range job.Nodes.Tools {
+		all = append(all, Program{From: tool, To: tool})
+	}
 	schism, err := job.Static(ctx, job.Binary, architecture, log)
 	return append(all, Program{From: schism, To: kubernetes.Program}), err
 }

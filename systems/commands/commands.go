@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"strings"
 	"time"
 
@@ -23,7 +24,7 @@ type Set struct {
 	Leader  *templates.Command // prints who leads
 	State   *templates.Command // prints what the node holds, as JSON
 	Settled *templates.Command // succeeds when the nodes agree again
-	Setup   *Setup             // runs once, while the cluster starts
+	Setup   *Setup             // runs once on its nodes, while the cluster starts
 }
 
 // Described is a system that a scenario describes.
@@ -184,6 +185,17 @@ func Run(ctx context.Context, n cluster.Node, c templates.Command) (output strin
 	if err != nil {
 		return "", err
 	}
+	if len(args) == 0 {
+		return "", nil // its template has no command for this node
+	}
 	output, err = n.Exec(ctx, args)
+	if err != nil && noProgram.MatchString(err.Error()) {
+		err = fmt.Errorf("%w (%w: a relative path starts at the scenario; in containers, a binary has only "+
+			"the programs of cluster.tools)", err, cluster.ErrNoProgram)
+	}
 	return output, strictyaml.MaskError(err)
 }
+
+// noProgram matches how Go, shells and container engines report a program that they cannot start.
+var noProgram = regexp.MustCompile(`(?i)(: exec: "|: fork/exec |: exit status 12[67]: ).*` +
+	`(not found|no such file|permission denied|exec format error)`)

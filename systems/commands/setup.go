@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,11 +12,25 @@ import (
 	"schism/configs/strictyaml"
 )
 
-// Setup is a command that runs once, on one node, while the cluster starts. It tells the nodes to
-// form a cluster, for example, or creates tables.
+// Setup is a command that runs once while the cluster starts, on one node or on several. It makes
+// the nodes form a cluster, for example, or creates tables.
 type Setup struct {
 	Command templates.Command `yaml:"command"`
-	At      string            `yaml:"at,omitempty"` // a node; empty: the first one
+	At      string            `yaml:"at,omitempty"` // a node, all, or others; empty: the first node
+}
+
+// The values of Setup.At that are no node.
+const (
+	atAll    = "all"
+	atOthers = "others" // all but the first node
+)
+
+// runsAt reports whether the command is for the node with this view.
+func (s Setup) runsAt(v cluster.View) bool {
+	if s.At == "" || slices.Contains(v.Nodes, s.At) {
+		return v.Node == cmp.Or(s.At, v.Nodes[0])
+	}
+	return s.At == atAll || v.Node != v.Nodes[0]
 }
 
 // IsZero reports whether there is no such command.
@@ -28,36 +43,37 @@ func (s *Setup) check(system any, views []cluster.View, d *strictyaml.Document) 
 	if s.Command.IsZero() {
 		d.Errorf("add command: my-database init, for example", []any{s, system}, "setup has no command")
 	}
-	if nodes := views[0].Nodes; s.At != "" && !slices.Contains(nodes, s.At) {
-		d.Errorf(strictyaml.DidYouMean(s.At, nodes), []any{&s.At, s, system}, "there is no node %q", s.At)
+	if known := append(slices.Clone(views[0].Nodes), atAll, atOthers); s.At != "" && !slices.Contains(known, s.At) {
+		d.Errorf(strictyaml.DidYouMean(s.At, known), []any{&s.At, s, system}, "there is no node %q", s.At)
 	}
 }
 
 // Run returns the setup of one cluster: a part of each node's readiness check that runs the command
-// on its node until it succeeds, and then never again. Nil: there is no command.
+// on its nodes until it succeeds there, and then never again. It runs on one node at a time,
+// because most clusters accept only one new member at a time. Nil: there is no command.
 func (s Setup) Run() func(context.Context, cluster.Node) error {
 	if s.IsZero() {
 		return nil
 	}
 	var mutex sync.Mutex
-	done := false
+	done := make(map[string]bool) // by node
 	return func(ctx context.Context, n cluster.Node) error {
 		v, err := n.View()
 		if err != nil {
 			return err
 		}
-		if s.At != n.Name && (s.At != "" || n.Name != v.Nodes[0]) {
+		if !s.runsAt(v) {
 			return nil
 		}
 		mutex.Lock()
 		defer mutex.Unlock()
-		if done {
+		if done[n.Name] {
 			return nil
 		}
 		if _, err := Run(ctx, n, s.Command); err != nil {
 			return fmt.Errorf("the setup command `%s` did not succeed: %w", s.Command, err)
 		}
-		done = true
+		done[n.Name] = true
 		return nil
 	}
 }

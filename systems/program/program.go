@@ -26,6 +26,8 @@ type Settings struct {
 	Image  string `yaml:"image,omitempty"`
 	Build  Path   `yaml:"build,omitempty"`  // a folder with a Dockerfile
 	Binary Path   `yaml:"binary,omitempty"` // without a slash: a name on the PATH
+	// Tools are more programs of this machine, which the nodes of a binary need for their commands.
+	Tools []Path `yaml:"tools,omitempty,flow"`
 	// Command is the command of the image, or the arguments of the binary.
 	Command templates.Command         `yaml:"command,omitempty"`
 	Ports   Ports                     `yaml:"ports,omitempty,flow"`
@@ -33,6 +35,7 @@ type Settings struct {
 	Files   map[string]File           `yaml:"files,omitempty"` // by their paths on the node
 	Data    string                    `yaml:"data,omitempty"`  // the folder in an image whose content survives a kill
 	Ready   Ready                     `yaml:"ready,omitempty"`
+	Start   string                    `yaml:"start,omitempty"` // together, or in-order: each node waits until the one before is ready
 
 	// What follows is optional knowledge: commands that run on a node.
 	Leader  templates.Command `yaml:"leader,omitempty"`
@@ -89,6 +92,10 @@ func (p *Settings) Check(d *strictyaml.Document) {
 				"a binary cannot have the file %s", path)
 		}
 	}
+	if len(p.Tools) > 0 && p.Binary == "" {
+		d.Errorf("add them to the image", []any{&p.Tools, p}, "only a binary can bring tools")
+	}
+	p.checkStart(d)
 	p.checkReady(d)
 	p.checkTemplates(d)
 }
@@ -140,6 +147,10 @@ func (p *Settings) checkTemplates(d *strictyaml.Document) {
 	}
 	views := p.Program("").Sketch(p.nodes)
 	p.Commands().Check(p, views, d)
+	for _, v := range views { // a mistake may be in the part for restarts
+		v.Restart = true
+		views = append(views, v)
+	}
 	for _, t := range texts {
 		for _, v := range views {
 			if err := t.render(v); err != nil {
@@ -154,7 +165,7 @@ func (p *Settings) checkTemplates(d *strictyaml.Document) {
 func (p *Settings) Program(string) cluster.Program {
 	ports, http, _ := p.Ports.find(p.Ready.HTTP) // Check has reported the error
 	program := cluster.Program{
-		Image: strictyaml.Expand(p.Image), Ports: ports, Data: p.Data,
+		Image: strictyaml.Expand(p.Image), Ports: ports, Data: p.Data, InOrder: p.Start == inOrder,
 		Args:  func(v cluster.View) []string { return rendered(p.Command.Args(v)) },
 		Env:   p.environment,
 		Files: p.files,
@@ -165,6 +176,12 @@ func (p *Settings) Program(string) cluster.Program {
 	}
 	if p.Binary != "" {
 		program.Binary = p.Binary.executable()
+	}
+	for _, tool := range p.Tools {
+		program.Tools = append(program.Tools, tool.executable())
+	}
+	if p.restartsDiffer(program.Sketch(p.nodes)) {
+		program.Restart = p.restart
 	}
 	if !p.Ready.Command.IsZero() {
 		program.Ready.Check = func(ctx context.Context, n cluster.Node) error {

@@ -18,7 +18,7 @@ func (o *Observer) Refused() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, node := range o.holding {
-		if !errors.As(o.seen[node].err, new(cluster.Failed)) {
+		if err := o.seen[node].err; !errors.As(err, new(cluster.Failed)) && !errors.Is(err, cluster.ErrNoProgram) {
 			return nil
 		}
 	}
