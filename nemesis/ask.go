@@ -89,8 +89,12 @@ func (a *Ask) check(nodes []string, d *strictyaml.Document) {
 	}
 }
 
-// tokens gives each write of a run a unique value: the name of the operation, or a colon and a
-// number. The generators of the workload only write numbers, so they never produce the same value.
+// unnamed is where the values of writes without a name begin. They are numbers, which every client
+// can store, and fit into 31 bits. The generators of the workload count from 1, and a history that
+// reached this number would be too large to check.
+const unnamed = 2_000_000_000
+
+// tokens gives each write of a run a unique value: the name of the operation, or a number.
 type tokens struct {
 	mu   sync.Mutex
 	used map[string]int
@@ -105,7 +109,7 @@ func (t *tokens) next(name string) history.Value {
 	t.used[name]++
 	switch n := t.used[name]; {
 	case name == "":
-		return history.Encode(fmt.Sprintf(":%d", n)) // no name begins with a colon
+		return history.Int(unnamed + int64(n))
 	case n > 1:
 		return history.Encode(fmt.Sprintf("%s:%d", name, n))
 	}

@@ -57,7 +57,7 @@ func TestAsk_Order(t *testing.T) {
 			{ask: {f: append, key: x, at: n1}},
 			{ask: {f: write, key: y, at: n3}},
 			{kill: n4}]}`)
-		want := []string{`1.1s 2 write y at n3 ":2"`, `1s 0 append x at n2 "e"`, `1s 1 append x at n1 ":1"`}
+		want := []string{`1.1s 2 write y at n3 2000000002`, `1s 0 append x at n2 "e"`, `1s 1 append x at n1 2000000001`}
 		slices.Sort(o.heard)
 		if !slices.Equal(o.heard, want) {
 			t.Errorf("\ngot  %q\nwant %q", o.heard, want)

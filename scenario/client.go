@@ -85,7 +85,7 @@ func (c *ClientSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 			c.written = f.Value
 		case "port":
 			d.Value(f.Value, &c.Port)
-		case "dir", "env", "image", "spares":
+		case "dir", "env", "image", "spares", "operations":
 			d.Fail(f.Key, "exec: python3 client.py", "%s is for a client program, and there is none", f.Key.Value)
 		default:
 			d.Unknown(f.Key, "field", []string{"driver", "options", "exec", "image", "dir", "env", "port"})

@@ -54,8 +54,6 @@ func TestParse_UnsupportedOperation(t *testing.T) {
 		"operation": {system + "workload: {name: register, mix: {read: 1, cas: 1}}\n",
 			"s.yaml:3:48: the driver writer has no operation cas for the workload register (it has read, write; choose " +
 				"with mix)"},
-		"usual mix": {system + "workload: {name: register}\n",
-			"s.yaml:3:18: the driver writer has no operation cas"},
 		"ask": {system + "workload: {name: register, mix: {read: 1}}\n" +
 			"nemesis: [{at: 1s, ask: {f: cas, key: x, at: n1}}]\n", "the driver writer has no operation cas"},
 		"option": {system + "client: {options: {level: two}}\nworkload: {name: set}\n",
@@ -135,6 +133,12 @@ func TestParse_ClientProgram(t *testing.T) {
 		"variable without program":   {"{env: {A: b}}", "s.yaml:2:10: env is for a client program, and there is none"},
 		"unset variable":             {`{exec: ./client, env: {A: "${SCHISM_UNSET}"}}`, "SCHISM_UNSET is not set"},
 		"unknown field":              {"{exec: ./client, prot: client}", `unknown field "prot"`},
+		"unknown operation":          {"{exec: ./client, operations: [read, put]}", `unknown operation "put"`},
+		"too few operations":         {"{exec: ./client, operations: [write, cas]}", "no workload can do with"},
+		"mix with a cas": {"{exec: ./client, operations: [read, write]}\nworkload: {mix: {read: 1, cas: 1}}",
+			"has no operation cas for the workload register (it has read, write"},
+		"lists": {"{exec: ./client, operations: [read, write]}\nworkload: {name: append}",
+			"does not support the workload append (it supports register)"},
 		"sessions": {"{exec: ./client}\nworkload: {name: append, retry: same-identity}",
 			"s.yaml:3:33: client programs have no sessions, which retry: same-identity needs"},
 		"sessions of an operation": {"{exec: ./client}\nworkload: {name: append}\n" +
@@ -144,6 +148,25 @@ func TestParse_ClientProgram(t *testing.T) {
 		_, err := Parse("s.yaml", []byte("name: x\nclient: "+c.client+"\n"))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got  %v\nwant %s", name, err, c.want)
+		}
+	}
+}
+
+// The default mix has only what the client has, also in the scenario that a run writes.
+func TestParse_MixOfClient(t *testing.T) {
+	for operations, want := range map[string]Mix{
+		"[read, write]": {Read: 5, Write: 4}, "[cas, read]": {Read: 5, CAS: 1},
+	} {
+		s, err := Parse("s.yaml", []byte("name: x\nclient: {exec: ./client, operations: "+operations+"}\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		written, err := s.Encode()
+		if err == nil {
+			err = against(t, compiled(t), written)
+		}
+		if err != nil || s.Workload.Mix != want || !strings.Contains(string(written), "operations: "+operations) {
+			t.Errorf("%s: the mix is %+v, want %+v; %v\n%s", operations, s.Workload.Mix, want, err, written)
 		}
 	}
 }

@@ -19,7 +19,7 @@ import (
 // Checkup tries a program without a run.
 type Checkup struct {
 	Driver   *Driver
-	Workload workload.Kind
+	Workload workload.Kind // its Mix says whether a register gets writes and cas
 	Node     cluster.Node  // At makes one from an address
 	Timeout  time.Duration // of one operation
 	Out      io.Writer     // takes what is sent and what comes back, and what is wrong about it
@@ -54,7 +54,7 @@ func (c *Checkup) Run(ctx context.Context) (wrong int, err error) {
 	s.log.copy = c.Stderr
 	defer s.Close()
 	first, spoilt := true, false
-	for _, t := range trials(c.Workload.Model, time.Now()) {
+	for _, t := range trials(c.Workload, time.Now()) {
 		if t.then && spoilt {
 			continue
 		}
@@ -109,6 +109,11 @@ func (c *Checkup) try(ctx context.Context, t trial) {
 	switch {
 	case err != nil:
 		c.complain(err)
+	case r.Node != nil && r.answeredBy(c.Node, c.Driver.port()) == "" && len(c.Node.Cluster.Nodes()) > 1:
+		c.complain(fmt.Errorf("there is no node %v: write a name or an address of SCHISM_NODES", r.Node))
+	case t.op.F == history.CAS && c.served && a.Kind != history.OK && a.Error != history.Mismatch && !t.then && !t.fresh:
+		c.complain(errors.New("this must be ok; if the store has no cas, add operations: [read, write] to the client " +
+			"in the scenario"))
 	case t.fails && a.Kind == history.OK:
 		c.complain(fmt.Errorf("this must fail: %s", t.why))
 	case t.fails && (a.Kind != history.Fail || a.Error != history.Mismatch):
@@ -163,6 +168,8 @@ type oneNode struct {
 
 func (oneNode) Nodes() []string { return []string{"n1"} }
 
+func (oneNode) View(string) (cluster.View, error) { return cluster.View{}, nil }
+
 func (o oneNode) Address(string, string) string { return o.address }
 
 // trial is an operation whose outcome is known, because nobody else uses its key.
@@ -178,7 +185,8 @@ type trial struct {
 // trials has each operation of the model at least once. Values are other ones in each check, and so
 // are the keys: what programs get wrong is often the first use of a key. Queues are the exception,
 // because a program may have to know their names.
-func trials(model string, now time.Time) []trial {
+func trials(kind workload.Kind, now time.Time) []trial {
+	model := kind.Model
 	const queue = "x"
 	key := fmt.Sprintf("k%d", now.UnixMilli())
 	value := func(i int64) history.Value { return history.Int(now.Unix() + i) }
@@ -217,11 +225,19 @@ func trials(model string, now time.Time) []trial {
 				why: fmt.Sprintf("the value is %s by now, not %s", now, from)}
 		}
 		first := key + "a" // a cas is the first to use it
-		return []trial{
+		all := []trial{
 			{op: op(history.Read, nil), fresh: true, shows: history.IsNil, why: unwritten},
 			{op: op(history.Write, value(0))},
 			{op: op(history.Write, value(1))},
 			{op: op(history.Read, nil), shows: is(value(1)), why: justNow("written", value(1))},
+		}
+		if kind.Mix[history.CAS] == 0 {
+			return all
+		}
+		if kind.Mix[history.Write] == 0 {
+			all[1].op, all[2].op = cas(key, history.Nil, value(0)), cas(key, value(0), value(1))
+		}
+		return append(all, []trial{
 			{op: cas(key, value(1), value(2))},
 			mismatch(key, value(1), value(2)),
 			{op: cas(first, history.Nil, value(3)), fresh: true, why: first + " was never written, so a cas from null " +
@@ -229,7 +245,7 @@ func trials(model string, now time.Time) []trial {
 			mismatch(first, history.Nil, value(3)),
 			{op: workload.Op{F: history.Read, Key: first}, then: true, shows: is(value(3)),
 				why: fmt.Sprintf("the cas to %s was the last that succeeded", value(3))},
-		}
+		}...)
 	case history.ModelAppend, history.ModelSet:
 		return []trial{
 			{op: op(history.Read, nil), fresh: true, shows: history.IsNil, why: unwritten},

@@ -62,3 +62,17 @@ func TestCheckup_SaysWhatIsWrong(t *testing.T) {
 		})
 	}
 }
+
+// A register gets only the operations of the mix.
+func TestCheckup_KeepsToMix(t *testing.T) {
+	for _, lacks := range []string{"cas", "write"} {
+		register, _ := workload.Find("register")
+		delete(register.Mix, lacks)
+		_, output := checkup(t, register, os.Args[0], asClient, "none")
+		for _, f := range []string{"read", "write", "cas"} {
+			if sent := strings.Contains(output, `"f":"`+f+`"`); sent == (f == lacks) {
+				t.Errorf("without %s: %s is sent: %v\n%s", lacks, f, sent, output)
+			}
+		}
+	}
+}

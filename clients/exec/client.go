@@ -125,6 +125,7 @@ func (c *client) Do(ctx context.Context, op workload.Op) workload.Answer {
 	if err == nil {
 		var a workload.Answer
 		if a, err = r.answer(op, &c.session.words); err == nil {
+			a.Node = r.answeredBy(c.node, c.session.driver.port())
 			if r.Type == history.Info {
 				_ = c.dismiss(nil) // its connection may still bring the answer to this operation
 			}

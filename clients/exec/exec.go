@@ -34,6 +34,8 @@ type Driver struct {
 	// Spares is how many more programs wait for each client, already connected. nil: one, or none
 	// for consumers of queues.
 	Spares *int `yaml:"spares,omitempty"`
+	// Supports lists the operations that the program has, such as read and write. nil: all.
+	Supports []string `yaml:"operations,omitempty,flow"`
 }
 
 // mostSpares limits Driver.Spares.
@@ -100,9 +102,6 @@ func (c Command) expanded() Command {
 	}
 	return words
 }
-
-// Operations are those of every workload. What a program does not support, it answers with fail.
-func (*Driver) Operations() clients.Operations { return clients.Of(clients.Models()...) }
 
 // Dial makes a client outside of a run: nobody hears of its errors but those who ask it.
 func (d *Driver) Dial(n cluster.Node) workload.Client {

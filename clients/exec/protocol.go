@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/workload"
@@ -41,6 +43,7 @@ type reply struct {
 	Value history.Value   `json:"value"`
 	Error string          `json:"error"`
 	Found history.Value   `json:"found"`
+	Node  any             `json:"node"` // that answered, after a redirect: its name or its address
 }
 
 func decode(line []byte, id int64) (r reply, err error) {
@@ -61,6 +64,25 @@ func decode(line []byte, id int64) (r reply, err error) {
 		return r, broke("it answered with the type %q, which is not ok, fail or info: %s", r.Type, excerpt(line))
 	}
 	return r, nil
+}
+
+// answeredBy returns the name of the node that the reply names, or "" if it names none. The client
+// belongs to the node own, and uses this port.
+func (r reply) answeredBy(own cluster.Node, port string) string {
+	text, _ := r.Node.(string)
+	if text == "" {
+		return ""
+	}
+	if link, err := url.Parse(text); err == nil && link.Host != "" {
+		text = link.Host
+	}
+	v, _ := own.View() // without it, only names and the addresses of clients are known
+	for _, name := range own.Cluster.Nodes() {
+		if text == name || text == own.Cluster.Address(name, port) || text == v.Dial[name][port] {
+			return name
+		}
+	}
+	return ""
 }
 
 // reason is the error of a fail or an info. One that looks like a finding of schism itself must not

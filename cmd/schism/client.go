@@ -31,11 +31,12 @@ func clientCommand() *cobra.Command {
 
 func clientCheckCommand() *cobra.Command {
 	var name, address string
+	var operations []string
 	var timeout time.Duration
 	cmd := &cobra.Command{
 		Use:   `check {SCENARIO | "COMMAND" --addr HOST:PORT}`,
 		Short: "Send each kind of operation to a client program and check its answers",
-		Long: `Start a client program as a run does, and send it each kind of operation in the workload,
+		Long: `Start a client program as a run does, and send it each kind of operation in the mix,
 including the first operations on a new key. Each request and answer is printed, followed by
 any problem with it.
 
@@ -51,7 +52,7 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c := &exec.Checkup{Timeout: timeout, Out: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
 			if ext := filepath.Ext(args[0]); (ext == ".yaml" || ext == ".yml") && !strings.Contains(args[0], " ") {
-				for _, flag := range []string{"addr", "workload"} {
+				for _, flag := range []string{"addr", "workload", "operations"} {
 					if cmd.Flags().Changed(flag) {
 						return fmt.Errorf("--%s is for a command: the scenario %s says it", flag, args[0])
 					}
@@ -67,11 +68,15 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 			if err != nil {
 				return fmt.Errorf("%q: %w; put the command into a script", args[0], err)
 			}
-			c.Driver = &exec.Driver{Exec: command}
+			c.Driver = &exec.Driver{Exec: command, Supports: operations}
+			if c.Workload.Mix = c.Driver.Operations().Mix(c.Workload); c.Workload.Mix == nil {
+				return fmt.Errorf("the workload %s needs other operations than %s", name, strings.Join(operations, ", "))
+			}
 			return checkAt(cmd, address, c)
 		},
 	}
 	cmd.Flags().StringVar(&name, "workload", "register", "the workload whose operations are sent")
+	cmd.Flags().StringSliceVar(&operations, "operations", nil, "those that the program has, if not all: read,write")
 	cmd.Flags().StringVar(&address, "addr", "", "host:port of a node that serves clients")
 	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "how long to wait for each answer")
 	completeWith(cmd, "workload", workload.Names)
@@ -90,6 +95,7 @@ func checkWithCluster(cmd *cobra.Command, name string, c *exec.Checkup) error {
 	}
 	c.Driver = driver
 	c.Workload, _ = workload.Find(s.Workload.Name) // else there would be no scenario
+	c.Workload.Mix = s.Workload.Options().Mix
 	logs, err := os.MkdirTemp("", "schism-check-")
 	if err != nil {
 		return err

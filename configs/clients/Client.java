@@ -70,9 +70,9 @@ public class Client {
                     answer = client.execute(f, key, request.get("value"));
                 }
             } catch (Exception e) {
-                // Without a connection, nothing was sent. Else it may have happened, and a new
-                // program follows.
-                answer = answer(f.equals("open") ? "fail" : "info", "error", new JsonPrimitive(e.toString()));
+                // schism repeats open and setup. An operation may have happened.
+                boolean repeat = f.equals("open") || f.equals("setup");
+                answer = answer(repeat ? "fail" : "info", "error", new JsonPrimitive(e.toString()));
             }
             answer.add("id", request.get("id"));
             System.out.println(answer);

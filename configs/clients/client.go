@@ -100,8 +100,8 @@ func main() {
 		default:
 			answer, err = db.do(request.F, request.Key, request.Value)
 		}
-		if err != nil && request.F == "open" {
-			answer = Answer{Type: "fail", Error: err.Error()} // nothing was sent
+		if err != nil && (request.F == "open" || request.F == "setup") {
+			answer = Answer{Type: "fail", Error: err.Error()} // schism repeats these
 		} else if err != nil {
 			answer = Answer{Type: "info", Error: err.Error()} // it may have happened; a new program follows
 		}

@@ -35,9 +35,8 @@ for await (const line of readline.createInterface({input: process.stdin})) {
     else if (f === "setup") await setup(db);
     else answer = await execute(db, f, key, value);
   } catch (e) {
-    // Without a connection, nothing was sent. Else it may have happened, and a new
-    // program follows.
-    answer = {type: f === "open" ? "fail" : "info", error: String(e.cause ?? e)};
+    // schism repeats open and setup. An operation may have happened.
+    answer = {type: f === "open" || f === "setup" ? "fail" : "info", error: String(e.cause ?? e)};
   }
   console.log(JSON.stringify({id, ...answer}));
 }

@@ -45,9 +45,9 @@ def serve():
             else:
                 answer = do(db, request["f"], request.get("key"), request["value"])
         except Exception as e:
-            # Without a connection, nothing was sent. Else it may have happened, and a new
-            # program follows.
-            answer = {"type": "fail" if request["f"] == "open" else "info", "error": repr(e)}
+            # schism repeats open and setup. An operation may have happened.
+            repeat = request["f"] in ("open", "setup")
+            answer = {"type": "fail" if repeat else "info", "error": repr(e)}
         print(json.dumps({"id": request["id"], **answer}), flush=True)
 
 

@@ -69,9 +69,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     for line in stdin().lock().lines() {
         let request: Value = serde_json::from_str(&line?)?;
         let mut reply = answer(&mut db, &request).unwrap_or_else(|e| {
-            // Without a connection, nothing was sent. Else it may have happened, and a new
-            // program follows.
-            let kind = if request["f"] == "open" { "fail" } else { "info" };
+            // schism repeats open and setup. An operation may have happened.
+            let kind = if request["f"] == "open" || request["f"] == "setup" { "fail" } else { "info" };
             json!({"type": kind, "error": e.to_string()})
         });
         reply["id"] = request["id"].clone();

@@ -44,13 +44,14 @@ func oneOf(values ...string) func(*rand.Rand, *scenario.Scenario) string {
 	return func(random *rand.Rand, _ *scenario.Scenario) string { return pick(random, values) }
 }
 
-// drawMix gives each operation of the workload a share, and leaves some out if there are many.
-// Reads are mostly few, because the watchers read too.
+// drawMix gives a share to each operation of the workload that the driver has, and leaves some out
+// if there are many. Reads are mostly few, because the watchers read too.
 func drawMix(random *rand.Rand, s *scenario.Scenario) string {
 	kind, _ := workload.Find(s.Workload.Name) // Parse has checked the name
-	left := len(kind.Mix)
+	mix := s.Client.Options.Operations().Mix(kind)
+	left := len(mix)
 	var shares []string
-	for _, f := range slices.Sorted(maps.Keys(kind.Mix)) {
+	for _, f := range slices.Sorted(maps.Keys(mix)) {
 		share := pick(random, []int{4, 9})
 		if f == history.Read {
 			share = pick(random, []int{1, 1, 1, 4, 20})

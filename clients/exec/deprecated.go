@@ -1,8 +1,0 @@
-package exec
-
-import "schism/configs/strictyaml"
-
-// Check has nothing to report.
-//
-// Deprecated: A driver no longer needs this method. See clients.Checker.
-func (*Driver) Check(*strictyaml.Document) {}
