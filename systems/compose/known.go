@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"strings"
@@ -16,7 +17,15 @@ type System struct {
 	Serves bool   // other systems keep their settings in it
 	// Tools are programs and flags of services without data: clients, arbiters, proxies, consoles.
 	Tools string
+
+	// fronts and backs are images, programs, flags and roles of the parts of a system: see part.
+	fronts, backs string
+	via           *System // what clients see at a front; nil: the system itself
 }
+
+func (s *System) atFront() *System { return cmp.Or(s.via, s) }
+
+var tidb = &System{Names: "tidb", Ports: []int{4000, 10080}, Driver: "mysql"}
 
 // systems are those that `schism init` knows. To add one, add a line.
 var systems = []*System{
@@ -28,16 +37,18 @@ var systems = []*System{
 	{Names: "cockroach cockroachdb", Ports: []int{26257, 8080}},
 	{Names: "consul", Ports: []int{8500, 8300, 8301, 8302, 8400, 8600}, Serves: true},
 	{Names: "couchdb", Ports: []int{5984, 4369, 9100}},
-	{Names: "elasticsearch opensearch", Ports: []int{9200, 9300}, Tools: "kibana opensearch-dashboards"},
+	{Names: "elasticsearch opensearch", Ports: []int{9200, 9300}, Tools: "kibana opensearch-dashboards",
+		backs: "master cluster_manager"},
 	{Names: "etcd", Ports: []int{2379, 2380}, Driver: "etcd", Serves: true, Tools: "etcdctl etcdkeeper"},
 	{Names: "foundationdb fdbserver", Ports: []int{4500}, Tools: "fdbcli"},
 	{Names: "hazelcast", Ports: []int{5701}},
-	{Names: "kafka cp-server", Ports: []int{9092, 9093, 9094, 9101}, Broker: true,
+	{Names: "kafka cp-server", Ports: []int{9092, 9093, 9094, 9101}, Broker: true, backs: "controller",
 		Tools: "cp-server-connect kafka-connect kafka-rest kafka-topics kafka-topics.sh schema-registry kafdrop akhq"},
 	{Names: "mariadb mariadbd mysql mysqld percona pxc galera", Ports: []int{3306, 4444, 4567, 4568, 33060},
 		Driver: "mysql", Tools: "mariadb mysql mariadb-admin mysqladmin mysqlsh garbd phpmyadmin maxscale mysql-router"},
 	{Names: "minio", Ports: []int{9000, 9001}, Serves: true, Tools: "mc"},
-	{Names: "mongo mongodb mongod", Ports: []int{27017}, Tools: "mongo mongosh mongos --configsvr"},
+	{Names: "mongo mongodb mongod", Ports: []int{27017}, Tools: "mongo mongosh mongos --configsvr",
+		fronts: "mongos", backs: "configsvr"},
 	{Names: "nats nats-server", Ports: []int{4222, 6222, 8222}, Driver: "nats", Broker: true, Tools: "nats nats-box"},
 	{Names: "neo4j", Ports: []int{7687, 5000, 6000, 7000, 7474}},
 	{Names: "postgres postgresql postgis timescaledb patroni spilo", Ports: []int{5432, 8008}, Driver: "postgres",
@@ -50,10 +61,11 @@ var systems = []*System{
 	{Names: "redpanda", Ports: []int{9092, 8081, 8082, 9644, 33145}, Broker: true, Tools: "rpk"},
 	{Names: "rethinkdb", Ports: []int{28015, 8080, 29015}},
 	{Names: "rqlite rqlited", Ports: []int{4001, 4002}},
-	{Names: "tikv tikv-server", Ports: []int{20160, 20180}, Tools: "pd pd-server tidb tidb-server"},
+	{Names: "tikv tikv-server", Ports: []int{20160, 20180}, Tools: "pd pd-server tidb tidb-server",
+		fronts: "tidb tidb-server", backs: "pd pd-server", via: tidb},
 	{Names: "vault", Ports: []int{8200, 8201}, Serves: true},
 	{Names: "yugabyte yugabyted yb-tserver", Ports: []int{5433, 7000, 7100, 9000, 9042, 9100, 12000, 13000, 15433},
-		Tools: "yb-master yb-admin ysqlsh ycqlsh"},
+		Tools: "yb-master yb-admin ysqlsh ycqlsh", backs: "yb-master"},
 	{Names: "zookeeper", Ports: []int{2181, 2888, 3888}, Serves: true, Tools: "zkCli.sh"},
 }
 
@@ -77,8 +89,7 @@ func FindSystem(image string) *System {
 // ofImage finds the system to which an image belongs: the one with the longest name in that of the
 // image. tool reports that it holds no data.
 func ofImage(image string) (found *System, tool bool) {
-	image, _, _ = strings.Cut(path.Base(image), "@")
-	image, _, _ = strings.Cut(image, ":")
+	image = imageName(image)
 	length := 0
 	for _, s := range systems {
 		for _, names := range []string{s.Names, s.Tools} {
@@ -97,6 +108,13 @@ func ofImage(image string) (found *System, tool bool) {
 		tool = tool || hasWords(image, word)
 	}
 	return found, tool
+}
+
+// imageName leaves out the registry, the owner and the version.
+func imageName(image string) string {
+	image, _, _ = strings.Cut(path.Base(image), "@")
+	image, _, _ = strings.Cut(image, ":")
+	return image
 }
 
 // ofProgram finds the system to which a program belongs. tool reports that it holds no data.

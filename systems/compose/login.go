@@ -1,8 +1,11 @@
 package compose
 
 import (
+	"cmp"
+	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
@@ -29,11 +32,14 @@ var logins = map[string]variables{
 	"mysql": {password: "MYSQL_ROOT_PASSWORD MARIADB_ROOT_PASSWORD",
 		database: "MYSQL_DATABASE MARIADB_DATABASE"},
 	"postgres": {username: "POSTGRES_USER POSTGRESQL_USERNAME PATRONI_SUPERUSER_USERNAME",
-		password: "POSTGRES_PASSWORD POSTGRESQL_PASSWORD PATRONI_SUPERUSER_PASSWORD"},
-	"redis": {password: "REDIS_PASSWORD"},
+		password: "POSTGRES_PASSWORD POSTGRESQL_PASSWORD PATRONI_SUPERUSER_PASSWORD PGPASSWORD_SUPERUSER"},
+	"redis": {password: "REDIS_PASSWORD VALKEY_PASSWORD KEYDB_PASSWORD"},
 }
 
 var requirePass = regexp.MustCompile(`--requirepass\s+["']?([^\s"']+)`)
+
+// ownVariable matches a variable that the node expands when it starts.
+var ownVariable = regexp.MustCompile(`^\$[({]?(\w+)[)}]?$`)
 
 // findLogin looks at all nodes, because some clusters set up only the first one.
 func findLogin(project *types.Project, nodes []string, driver, file string) (l Login) {
@@ -45,13 +51,13 @@ func findLogin(project *types.Project, nodes []string, driver, file string) (l L
 				given[name] = *value
 			}
 		}
-		if found := requirePass.FindStringSubmatch(strings.Join(s.Command, " ")); found != nil && driver == "redis" {
+		if found := requirePass.FindStringSubmatch(settings(s, nil)); found != nil && driver == "redis" {
 			given["--requirepass"] = found[1]
 		}
 	}
 	first := func(names string) (name, value string) {
 		for _, name := range strings.Fields(names) {
-			if given[name] != "" {
+			if given[name] != "" && (given[name] != elsewhere || strings.Contains(name, "PASSWORD")) {
 				return name, given[name]
 			}
 		}
@@ -61,6 +67,9 @@ func findLogin(project *types.Project, nodes []string, driver, file string) (l L
 	_, l.Username = first(v.username)
 	_, l.Database = first(v.database)
 	name, password := first(v.password + " --requirepass")
+	if variable := ownVariable.FindStringSubmatch(password); variable != nil && name == "--requirepass" {
+		name, password = variable[1], cmp.Or(given[variable[1]], elsewhere)
+	}
 	if driver == "etcd" && password != "" {
 		l.Username = "root"
 	}
@@ -93,6 +102,9 @@ type Setup struct {
 // prepare returns what the driver needs and the nodes do not have: a command that makes it, or what
 // the user has to change.
 func prepare(project *types.Project, nodes []string, driver string, l Login) (setup Setup, lacks string) {
+	if name := unknownLogin(project, nodes, driver, l); name != "" {
+		lacks = "clients may need a login, because the nodes have " + name + ". If so, add username and password to options"
+	}
 	switch {
 	case driver == "mysql" && l.Database == "":
 		setup = Setup{`sh -c '$(command -v mariadb || command -v mysql) -uroot -e "CREATE DATABASE IF NOT EXISTS test"'`,
@@ -102,7 +114,7 @@ func prepare(project *types.Project, nodes []string, driver string, l Login) (se
 				if project.Services[node].Environment[name] != nil {
 					setup.Command = strings.Replace(setup.Command, "$(", `MYSQL_PWD="$`+name+`" $(`, 1)
 					setup.At = node
-					return setup, ""
+					return setup, lacks
 				}
 			}
 		}
@@ -110,6 +122,22 @@ func prepare(project *types.Project, nodes []string, driver string, l Login) (se
 		lacks = "the driver needs JetStream: start each node with -js, -n, --cluster_name and --routes"
 	}
 	return setup, lacks
+}
+
+// unknownLogin returns a variable of the nodes that may be a part of the login, and is not in l.
+func unknownLogin(project *types.Project, nodes []string, driver string, l Login) string {
+	for _, node := range nodes {
+		env := project.Services[node].Environment
+		for _, name := range slices.Sorted(maps.Keys(env)) {
+			switch value := env[name]; {
+			case value == nil || *value == "":
+			case l.Password == "" && strings.Contains(name, "PASSWORD") && !strings.Contains(name, "EMPTY"),
+				*value == elsewhere && hasWord(logins[driver].username+" "+logins[driver].database, name):
+				return name
+			}
+		}
+	}
+	return ""
 }
 
 // jetStream finds the flag that switches JetStream on, or a settings file, which can do so, too.

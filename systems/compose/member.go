@@ -19,7 +19,11 @@ type member struct {
 	system *System // nil: schism does not know it
 	tool   bool    // it holds no data: a job, an arbiter, a proxy
 	unsure bool    // it seems to be a tool, by its name or by what it waits for
+	part   part    // of its system. A part is a tool until findLayout adds it to the nodes
+	job    string  // see jobOf
 	port   int     // for clients; 0: unknown
+	// unusual says that the port is only one of those that the file names, and not that of the system.
+	unusual bool
 	// ports are all that the file names for it.
 	ports []int
 }
@@ -49,8 +53,14 @@ func examine(s types.ServiceConfig) member {
 	if !m.tool {
 		m.tool, m.unsure = hasRole(s)
 	}
+	m.part, m.job = partOf(s, m.system, image, line), jobOf(line)
+	m.tool = m.tool || m.part != whole || len(line) == 0 && onlyClient(s)
 	m.ports = clientPorts(s)
-	m.port = m.choosePort(s, line)
+	served := m.system
+	if m.part == front {
+		served = served.atFront()
+	}
+	m.port, m.unusual = choosePort(served, m.ports, settings(s, line))
 	return m
 }
 
@@ -119,6 +129,12 @@ func hasRole(s types.ServiceConfig) (tool, named bool) {
 	return named, named
 }
 
+// onlyClient reports whether a service is there for the client program of its image.
+func onlyClient(s types.ServiceConfig) bool {
+	return len(s.Volumes)+len(s.Ports) == 0 && slices.ContainsFunc([]string{"PGHOST", "MYSQL_HOST", "CQLSH_HOST"},
+		func(name string) bool { return s.Environment[name] != nil })
+}
+
 var instruction = regexp.MustCompile(`(?mi)^\s*(ARG|FROM|ENTRYPOINT|CMD)\s+(.+)$`)
 
 // buildsFrom reads from a Dockerfile which image it extends, and what it starts.
@@ -159,36 +175,54 @@ func buildsFrom(b *types.BuildConfig) (image string, starts []string) {
 	return image, starts
 }
 
-// portSetting finds the port in a flag or variable that says where a server listens.
-var portSetting = regexp.MustCompile(`(?:\s--?(?:p|port|addr|listen-addr|sql-addr|(?:listen-)?client-urls)` +
-	`|\s\w*(?:LISTENERS|LISTEN_CLIENT_URLS|PGPORT))(?:=|\s+)["']?(?:[^\s,]*:)?(\d{2,5})\b`)
-
-// choosePort returns the port that the settings of the server name, else the usual one of the
-// system, unless the file names another one.
-func (m *member) choosePort(s types.ServiceConfig, line []string) int {
-	settings := " " + strings.Join(line, " ")
+// settings returns the command and the variables of a service as one text. line is its command, if
+// that comes from its Dockerfile.
+func settings(s types.ServiceConfig, line []string) string {
+	if line == nil {
+		line = slices.Concat(s.Entrypoint, s.Command)
+	}
+	text := " " + strings.Join(line, " ")
 	for _, name := range slices.Sorted(maps.Keys(s.Environment)) {
 		if value := s.Environment[name]; value != nil {
-			settings += " " + name + "=" + *value
+			text += " " + name + "=" + *value
 		}
 	}
-	if found := portSetting.FindStringSubmatch(settings); found != nil {
-		port, _ := strconv.Atoi(found[1]) // it has only digits
-		if m.system != nil || slices.Contains(m.ports, port) {
-			return port
+	return text
+}
+
+const portValue = `(?:=|\s+)["']?(?:[^\s,]*:)?(\d{2,5})\b`
+
+var (
+	// portSettings find the port in a flag or variable that says where a server listens. Those that
+	// name the protocol of clients come first.
+	portSettings = []*regexp.Regexp{
+		regexp.MustCompile(`\s--(?:sql|kafka)-addr` + portValue),
+		regexp.MustCompile(`(?:\s--?(?:p|port|addr|listen-addr|(?:listen-)?client-urls)` +
+			`|\s\w*(?:LISTENERS|LISTEN_CLIENT_URLS|PGPORT))` + portValue),
+	}
+	// otherListener matches a listener in a list that is not for clients on the network of the nodes.
+	otherListener = regexp.MustCompile(`(?i)(?:\w+://(?:localhost|127\.0\.0\.1)|controller://[^\s,:]*):\d+,\s*`)
+)
+
+// choosePort returns the port that the settings of the server name, else the usual one of the
+// system, unless the file names only other ones.
+func choosePort(system *System, named []int, settings string) (port int, unusual bool) {
+	for _, setting := range portSettings {
+		if found := setting.FindStringSubmatch(otherListener.ReplaceAllString(settings, "")); found != nil {
+			port, _ := strconv.Atoi(found[1]) // it has only digits
+			if system != nil || slices.Contains(named, port) {
+				return port, false
+			}
 		}
 	}
-	var left []int
-	for _, port := range m.ports {
-		if m.system == nil || !slices.Contains(m.system.Ports[1:], port) {
-			left = append(left, port)
-		}
-	}
+	left := slices.DeleteFunc(slices.Clone(named), func(port int) bool {
+		return system != nil && slices.Contains(system.Ports[1:], port)
+	})
 	switch {
-	case m.system != nil && (len(left) == 0 || slices.Contains(left, m.system.Ports[0])):
-		return m.system.Ports[0]
-	case len(left) == 1 || m.system != nil:
-		return left[0]
+	case system != nil && (len(left) == 0 || slices.Contains(left, system.Ports[0])):
+		return system.Ports[0], false
+	case len(left) == 1 || system != nil:
+		return left[0], system != nil
 	}
-	return 0
+	return 0, false
 }
