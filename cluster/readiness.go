@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"schism/internal/waiting"
 )
 
 // Readiness is the readiness check of a node. All ports must accept connections, whatever else is
@@ -46,6 +48,8 @@ const longestPoll = 100 * time.Millisecond
 // closed. The error says what was missing when the time was up.
 func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <-chan struct{}) error {
 	within := cmp.Or(p.Ready.Within, time.Minute)
+	ctx, done := waiting.ForNode(ctx, node, "to become ready")
+	defer done()
 	limited, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	missing := errors.New("no attempt was completed")
@@ -63,6 +67,7 @@ func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <
 		// A dialer notices the deadline before limited has ended.
 		if end, _ := limited.Deadline(); limited.Err() == nil && time.Now().Before(end) {
 			missing = err // and not that the time was up
+			waiting.Seen(ctx, err)
 		}
 		select {
 		case <-ended:

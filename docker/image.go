@@ -21,6 +21,7 @@ import (
 	"github.com/moby/patternmatcher/ignorefile"
 
 	"schism/cluster"
+	"schism/internal/waiting"
 )
 
 // Where things are inside the images.
@@ -170,6 +171,8 @@ func (r *Runtime) ensureImage(
 	if !errdefs.IsNotFound(err) {
 		return "", fmt.Errorf("cannot look for image %s: %w", name, err)
 	}
+	ctx, done := waiting.For(ctx, "the build of the image "+name)
+	defer done()
 	began := time.Now()
 	reader, writer := io.Pipe()
 	go func() { writer.CloseWithError(writeTar(writer, files)) }()

@@ -12,6 +12,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/waiting"
 	"schism/run/internal/wait"
 	"schism/workload"
 )
@@ -58,7 +59,8 @@ func (r *Reader) AwaitRestarted(ctx context.Context) error {
 		return !r.Restarted(node) || r.served[node]
 	})
 	var had time.Duration // the part of the wait that counts
-	for waited, said := time.Duration(0), false; ; said = true {
+	waiting.Next(ctx, fmt.Sprintf("restarted nodes to serve again, %v at most, longer on a busy machine", limit))
+	for waited := time.Duration(0); ; {
 		now := clock.Since(ctx, r.began)
 		had, waited = had+time.Duration(float64(now-waited)*r.Share()), now
 		failures, err := r.failures(ctx, nodes)
@@ -66,10 +68,7 @@ func (r *Reader) AwaitRestarted(ctx context.Context) error {
 			return err
 		}
 		nodes = slices.DeleteFunc(nodes, func(node string) bool { return failures[node].error == nil })
-		if !said {
-			r.Log.Printf("waiting for %s to serve again: %v after the last fault, longer on a busy machine",
-				strings.Join(nodes, ", "), limit)
-		}
+		waiting.Seen(ctx, fmt.Sprintf("%s: %v", strings.Join(nodes, ", "), failures[nodes[0]].error))
 		var doubt string
 		switch {
 		case r.Disturbed():

@@ -15,6 +15,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/waiting"
 	"schism/systems"
 )
 
@@ -137,8 +138,8 @@ func (o *Observer) Watch(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// LongHang is how long the disk must hang until the user hears of it.
-const LongHang = time.Second
+// longHang is how long the disk must hang until the user hears of it.
+const longHang = time.Second
 
 // DiskHung is the reason of a stall.
 const DiskHung = "the disk of the run directory hung"
@@ -150,7 +151,7 @@ func (o *Observer) watchDisk(ctx context.Context) error {
 	err := o.Clock.Run(ctx, func(time.Duration) error {
 		before := hung
 		hung = o.Hang()
-		if before < LongHang && hung >= LongHang {
+		if before < longHang && hung >= longHang {
 			o.Log.Printf("! the disk of the run directory hangs; clients go on, the faults and the run last longer")
 		}
 		if hung >= before {
@@ -284,6 +285,9 @@ func (o *Observer) look(ctx context.Context, node string) history.Role {
 // await waits until cond holds for the recent answers. Its error says what it waited for, and the
 // last answer of each node.
 func (o *Observer) await(ctx context.Context, what string, cond func(map[string]sighting) bool) error {
+	ctx, done := waiting.For(ctx, what)
+	defer done()
+	waiting.Seen(ctx, lastSeen{o})
 	for {
 		o.mu.Lock()
 		fresh := o.fresh()
@@ -295,7 +299,7 @@ func (o *Observer) await(ctx context.Context, what string, cond func(map[string]
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			return fmt.Errorf("waited for %s; last seen: %s", what, o.describe())
+			return fmt.Errorf("waited for %s; last seen: %s", what, lastSeen{o})
 		}
 	}
 }
@@ -311,7 +315,10 @@ func (o *Observer) fresh() map[string]sighting {
 	return fresh
 }
 
-func (o *Observer) describe() string {
+// lastSeen prints as the last answer of each node.
+type lastSeen struct{ *Observer }
+
+func (o lastSeen) String() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var words []string
