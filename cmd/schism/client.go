@@ -15,6 +15,7 @@ import (
 	"schism/clients/exec"
 	"schism/cluster"
 	"schism/configs/strictyaml"
+	"schism/internal/waiting"
 	"schism/run"
 	"schism/workload"
 )
@@ -85,6 +86,7 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 
 // checkWithCluster checks the client program of a scenario against its cluster.
 func checkWithCluster(cmd *cobra.Command, name string, c *exec.Checkup) error {
+	waiting.Next(cmd.Context(), "the scenario to load")
 	s, err := loadScenario(name, "")
 	if err != nil {
 		return err

@@ -10,6 +10,9 @@ import (
 // next returns the commands that the user probably needs after schism init. They work as they are.
 func (s *starter) next(dir string) []string {
 	file := inShell(filepath.Join(dir, s.Name+".yaml"))
+	if s.Found != nil && s.Found.Manifests {
+		return append(s.password(dir), "schism plan "+file, "schism run "+file)
+	}
 	if s.System != "" || s.Driver() != "" {
 		return append(s.password(dir), "schism plan "+file, "schism run "+file, "schism run "+file+" --repeat 10")
 	}
@@ -28,6 +31,9 @@ func (s *starter) password(dir string) []string {
 		return nil
 	}
 	name := s.Found.Login.Variable
+	if s.Found.Manifests {
+		return []string{fmt.Sprintf("read -rs %s && export %[1]s  # type the password that the pods get", name)}
+	}
 	config := "docker compose -f " + inShell(filepath.Join(dir, s.Compose)) + " config"
 	if s.Found.Login.Interpolated {
 		return []string{fmt.Sprintf(`export %s="$(%s --environment | sed -n 's/^%[1]s=//p')"`, name, config)}
