@@ -21,6 +21,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/waiting"
 	"schism/nemesis"
 	"schism/run/internal/observer"
 	"schism/scenario"
@@ -44,6 +45,8 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 	if there, away := r.runtime.(cluster.Remote); away {
 		return r.runAway(ctx, there)
 	}
+	ctx, stop := r.logWaits(ctx)
+	defer stop()
 	if v, ok := o.Progress.(Viewer); ok {
 		defer r.view.show(v)()
 	}
@@ -111,7 +114,9 @@ func (r *run) open(ctx context.Context) (err error) {
 		}
 	}
 	var why string
-	if r.runtime, why, err = chooseRuntime(ctx, r.s.Cluster.Runtime, r.o.Binary); err != nil {
+	choosing, stop := showWaits(ctx, r.s.Name, "the runtime to answer", r.o.Progress)
+	r.runtime, why, err = chooseRuntime(choosing, r.s.Cluster.Runtime, r.o.Binary)
+	if stop(); err != nil {
 		return err
 	}
 	if err := enoughFiles(r.runtime, r.s.Cluster.Nodes, r.s.Connections()); err != nil {
@@ -154,11 +159,15 @@ func (r *run) record(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	defer r.session.Close()
+	defer func() {
+		waiting.Next(ctx, "the clients to close")
+		r.session.Close()
+	}()
 	if err := r.start(ctx); err != nil {
 		return err
 	}
 	defer func() {
+		waiting.Next(ctx, "the cluster to be removed")
 		r.leave(ctx)
 		if err != nil || !r.o.Keep {
 			r.remove(ctx)
@@ -169,10 +178,7 @@ func (r *run) record(ctx context.Context) (err error) {
 	go func() { watched <- r.watch.Watch(watching) }()
 	ctx = clock.With(ctx, &r.watch.Clock)
 	defer func() {
-		slow := time.AfterFunc(observer.LongHang, func() {
-			r.log.Printf("! waiting until the disk of %s has taken the whole history", r.dir)
-		})
-		defer slow.Stop()
+		waiting.Next(ctx, fmt.Sprintf("the disk of %s to take the whole history", r.dir))
 		stop()
 		err = errors.Join(err, <-watched)
 		if rec := r.recorder.Load(); rec != nil {
@@ -186,6 +192,7 @@ func (r *run) record(ctx context.Context) (err error) {
 		return err
 	}
 	if r.use != nil {
+		waiting.Next(ctx, "the answers of the client")
 		return r.use(r.writers())
 	}
 	if err := r.connect(ctx); err != nil {
@@ -272,6 +279,7 @@ func (r *run) remove(ctx context.Context) {
 // connect prepares the system for the clients, and connects those that need time for it, so that
 // the clock of the run does not count that.
 func (r *run) connect(ctx context.Context) error {
+	waiting.Next(ctx, "a node to accept the set-up of the clients")
 	if err := r.removeTraces(ctx); err != nil { // of a run that died
 		return err
 	}
@@ -280,6 +288,7 @@ func (r *run) connect(ctx context.Context) error {
 	}
 	r.wrote = true
 	r.runner = r.newRunner()
+	waiting.Next(ctx, "the clients to start and connect")
 	r.runner.Open(ctx)
 	if i := r.unfit.Load(); i != nil {
 		return errors.New(i.What)
@@ -382,6 +391,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	if env.Asker, err = r.newAsker(ctx); err != nil {
 		return 0, err
 	}
+	waiting.Next(ctx, fmt.Sprintf("the clients and faults, %v at most", r.s.Workload.Duration))
 	running, stop := clock.WithTimeout(ctx, r.s.Workload.Duration)
 	defer stop()
 	struck := make(chan error, 1)
@@ -402,6 +412,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	err = r.runner.Run(clock.With(running, &r.watch.Pace))
 	interrupted := ctx.Err() != nil && errors.Is(context.Cause(running), context.Canceled)
 	stop() // if the clients failed, the faults end too
+	waiting.Next(ctx, "the faults to end")
 	<-ticking
 	<-watched
 	<-guarded
@@ -467,10 +478,7 @@ func (r *run) dial(node string) workload.Client {
 
 // line returns the progress line of one second.
 func (r *run) line() string {
-	rates := r.tally.second()
-	r.view.setRates(rates)
-	if leaders := r.watch.Leaders(); leaders != "" {
-		return fmt.Sprintf("%s   leader %s", rates, leaders)
-	}
-	return rates.String()
+	r.view.setReasons(r.tally.reasons())
+	r.view.setRates(r.tally.second())
+	return r.view.now().line()
 }
