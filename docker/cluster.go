@@ -119,8 +119,12 @@ func (c *Cluster) State(ctx context.Context, name string) (state cluster.State, 
 
 // Hint implements cluster.Cluster.
 func (c *Cluster) Hint(name string) string {
-	return fmt.Sprintf("docker logs %[1]s\ndocker exec %[1]s-net iptables -nvL\n"+
-		"docker run --rm -it --network container:%[1]s-net --pid container:%[1]s-net busybox", c.name(name))
+	logs := c.name(name)
+	if n, err := c.node(name); err == nil && c.spec.Program.Restart != nil {
+		logs = fmt.Sprintf("%.12s", n.id()) // it may have a second container
+	}
+	return fmt.Sprintf("docker logs %[2]s\ndocker exec %[1]s-net iptables -nvL\n"+
+		"docker run --rm -it --network container:%[1]s-net --pid container:%[1]s-net busybox", c.name(name), logs)
 }
 
 // at calls do for the node of this name, and adds the name to its error.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/docker"
 	"schism/scenario"
@@ -29,18 +30,24 @@ func initCommand() *cobra.Command {
 	var dir, example, client string
 	var force bool
 	cmd := &cobra.Command{
-		Use:   "init {[COMPOSE.yml] | --image IMAGE | --system SYSTEM | --example NAME}",
-		Short: "Write a scenario and a client program for your own database",
-		Long: `Write a commented scenario, with a partition and a kill. If schism has no driver for the
-system, also write client.py, a client program that you adapt. --client always writes one,
-in the given language. Nothing is started.
+		Use:   "init {[COMPOSE.yml] | --binary FILE | --image IMAGE | --system SYSTEM | --example NAME}",
+		Short: "Write a scenario for your own database",
+		Long: `Write a commented scenario, with a partition and a kill. Each guess in it is marked
+with CHANGE. No cluster is started.
+
+Given a binary, schism runs it with --help in a temporary folder, and guesses the command of
+a node from its flags. The scenario has the requests of the clients, for HTTP or for lines.
+
+For other systems without a driver, schism also writes client.py, a client program that you
+adapt. --client always writes one, in the given language.
 
 Given a compose file (default: the one in the current folder), the long-running services that
 hold data become the nodes. The other services run too, but get no faults. schism recognizes
-many databases and brokers by their images and commands, and marks its guesses with CHANGE.
+many databases and brokers by their images and commands.
 
 Existing files are kept unless you add --force.`,
-		Example: `  schism init docker-compose.yml
+		Example: `  schism init --binary ./store
+  schism init docker-compose.yml
   schism init docker-compose.yml --client java
   schism init --image nats:2.12.1
   schism init --system etcd
@@ -51,13 +58,14 @@ Existing files are kept unless you add --force.`,
 			if example != "" {
 				return writeExample(cmd.OutOrStdout(), example, dir, force)
 			}
-			if len(args) == 0 && s.Image == "" && s.System == "" {
+			named := cmp.Or(s.Binary, s.Image, s.System) != ""
+			if len(args) == 0 && !named {
 				if file := compose.FileIn("."); file != "" {
 					args = []string{file}
 				}
 			}
-			if (len(args) == 1) == (s.Image != "" || s.System != "") {
-				return errors.New("name one of these: a compose file, --image, --system or --example")
+			if (len(args) == 1) == named {
+				return errors.New("name one of these: a compose file, --binary, --image, --system or --example")
 			}
 			var err error
 			if client != "" {
@@ -67,6 +75,8 @@ Existing files are kept unless you add --force.`,
 			}
 			if len(args) == 1 {
 				err = s.fromCompose(cmd.Context(), args[0], dir)
+			} else if s.Binary != "" {
+				err = s.fromBinary(cmd.Context(), dir)
 			} else if s.Image != "" {
 				err = s.fromImage(cmd.Context())
 			} else {
@@ -105,13 +115,14 @@ Existing files are kept unless you add --force.`,
 			return nil
 		},
 	}
+	cmd.Flags().StringVar(&s.Binary, "binary", "", "the program of a node: a path, or a name on the PATH")
 	cmd.Flags().StringVar(&s.Image, "image", "", "a container image of your database")
 	cmd.Flags().StringVar(&s.System, "system", "", "a built-in system: "+strings.Join(systemChoices(), ", "))
 	cmd.Flags().StringVar(&example, "example", "", "a bundled scenario: see \"schism list scenarios\"")
 	cmd.Flags().StringVar(&client, "client", "", "write a client program in "+strings.Join(languageNames(), ", "))
 	cmd.Flags().StringVar(&dir, "out", ".", "the folder for the files")
 	cmd.Flags().BoolVar(&force, "force", false, "replace existing files")
-	cmd.MarkFlagsMutuallyExclusive("image", "system", "example")
+	cmd.MarkFlagsMutuallyExclusive("binary", "image", "system", "example")
 	cmd.MarkFlagsMutuallyExclusive("client", "system", "example")
 	completeWith(cmd, "system", systemChoices)
 	completeWith(cmd, "client", languageNames)
@@ -129,14 +140,17 @@ func systemChoices() []string {
 
 // starter holds what the first scenario for a system depends on.
 type starter struct {
-	Name    string // of the scenario
-	System  string // that schism knows
-	Image   string
-	Ports   []int  // that the image exposes, in ascending order
-	Compose string // a compose file, relative to the scenario
-	Found   *compose.Found
-	client  *language       // of the program that the user asked for
-	Known   *compose.System // what the image or the compose file runs; nil: schism does not know it
+	Name     string        // of the scenario
+	System   string        // that schism knows
+	Binary   string        // relative to the scenario
+	Guess    *commandGuess // from the help of the binary
+	Image    string
+	Ports    []int  // that the image exposes, in ascending order
+	PortsWhy string // why there are none
+	Compose  string // a compose file, relative to the scenario
+	Found    *compose.Found
+	client   *language       // of the program that the user asked for
+	Known    *compose.System // what the image or the compose file runs; nil: schism does not know it
 }
 
 // Port is the one at which the nodes probably serve clients.
@@ -148,6 +162,8 @@ func (s *starter) Port() int {
 		return s.Known.Ports[0]
 	case len(s.Ports) > 0:
 		return s.Ports[0]
+	case s.Binary != "":
+		return 8080
 	}
 	return 5432
 }
@@ -212,6 +228,14 @@ func (s *starter) askPorts(ctx context.Context, image string) error {
 		return err
 	}
 	s.Ports = engine.ExposedPorts(ctx, image)
+	switch state, err := engine.Prepared(ctx, cluster.Program{Image: image}); {
+	case err != nil:
+		s.PortsWhy = "no Docker engine answers"
+	case state == "ready":
+		s.PortsWhy = "the image exposes none"
+	default:
+		s.PortsWhy = "the Docker engine does not have the image yet"
+	}
 	return nil
 }
 
@@ -263,12 +287,20 @@ var starterScenario string
 
 func (s *starter) files() ([]starterFile, error) {
 	var text bytes.Buffer
-	t := template.Must(template.New("scenario").Delims("<<", ">>").Parse(starterScenario))
+	source := starterScenario
+	if s.Binary != "" {
+		source = binaryScenario
+	}
+	t := template.Must(template.New("scenario").Delims("<<", ">>").Parse(source))
 	if err := t.Execute(&text, s); err != nil {
 		return nil, err
 	}
-	files := []starterFile{{s.Name + ".yaml", "the cluster, its clients and the faults", text.Bytes()}}
-	if s.System != "" || s.Driver() != "" {
+	content := text.Bytes()
+	if len(changes("", content)) == 0 {
+		content = bytes.Replace(content, []byte(" Lines with CHANGE need your attention."), nil, 1)
+	}
+	files := []starterFile{{s.Name + ".yaml", "the cluster, its clients and the faults", content}}
+	if s.System != "" || s.Driver() != "" || s.Requests() {
 		return files, nil
 	}
 	program, err := s.program().starterFiles()
