@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -8,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/cluster"
+	"schism/internal/waiting"
 	"schism/scenario"
 )
 
@@ -34,6 +37,7 @@ picks, and which client sends an operation at what time.`,
 			if operations < 0 || operations > maxPlanned {
 				return fmt.Errorf("--operations %d: must be between 0 and %d", operations, maxPlanned)
 			}
+			waiting.Next(cmd.Context(), "the scenario to load")
 			s, err := loadScenario(args[0], variant, set...)
 			if err != nil {
 				return err
@@ -47,6 +51,7 @@ picks, and which client sends an operation at what time.`,
 					return err
 				}
 			}
+			waiting.Next(cmd.Context(), "the plan")
 			preview := s.Preview(seed, operations)
 			printPlan(cmd.OutOrStdout(), preview)
 			return printPods(cmd, preview.Scenario)
@@ -83,11 +88,27 @@ func printLayout(out io.Writer, s *scenario.Scenario) {
 	}
 }
 
+// printPorts says where clients connect, unless the runtime chooses the ports.
+func printPorts(out io.Writer, s *scenario.Scenario) {
+	var all []string
+	for _, port := range s.Cluster.Options.Program("").Ports {
+		for _, node := range s.Layout().Serving(s.Nodes()) {
+			if number := cmp.Or(port.Numbers[node], port.Number); port.Name == cluster.ClientPort && number != 0 {
+				all = append(all, fmt.Sprintf("%s:%d", node, number))
+			}
+		}
+	}
+	if len(all) > 0 {
+		fmt.Fprintf(out, "clients connect to %s\n", strings.Join(all, ", "))
+	}
+}
+
 func printPlan(out io.Writer, p *scenario.Preview) {
 	w := p.Scenario.Workload
 	fmt.Fprintf(out, "%s, %s, %v, %d nodes, seed %d\n", p.Scenario.Name, w.Name, w.Duration, p.Scenario.Cluster.Nodes,
 		p.Scenario.Seed)
 	printLayout(out, p.Scenario)
+	printPorts(out, p.Scenario)
 	if len(p.Scenario.Choice) > 0 {
 		fmt.Fprintf(out, "with %v\n", p.Scenario.Choice)
 	}
