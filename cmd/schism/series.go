@@ -32,7 +32,7 @@ func (f *runFlags) series(cmd *cobra.Command, s *scenario.Scenario, repeat suite
 		}
 	}
 	series := suite.RunSeries(cmd.Context(), s, f.options, repeat, begin, end)
-	fmt.Fprintf(out, "\n%s\n", series)
+	fmt.Fprintf(out, "\n%s\n%s", series, confidence(series))
 	if left := repeat.Times - series.Runs(); left > 0 && !reached {
 		return fmt.Errorf("interrupted: %d of %d runs were not started", left, repeat.Times)
 	}
