@@ -24,6 +24,9 @@ func (d RunDir) NodeLog(node string) string {
 	return filepath.Join(string(d), "nodes", node, node+".log")
 }
 
+// RunDirTime is the layout of the time after which a run directory is named.
+const RunDirTime = "20060102T150405.000Z"
+
 // NewRunDir creates store/<scenario>/<start time>/ under root, and points the link
 // store/<scenario>/latest to it. If two runs start within the same millisecond, the later one gets
 // the next free name.
@@ -33,7 +36,7 @@ func NewRunDir(root, scenario string, now time.Time) (RunDir, error) {
 		return "", fmt.Errorf("create the run directory: %w", err)
 	}
 	for {
-		name := now.UTC().Format("20060102T150405.000Z")
+		name := now.UTC().Format(RunDirTime)
 		dir := filepath.Join(parent, name)
 		err := os.Mkdir(dir, 0o755)
 		switch {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"schism/configs/strictyaml"
@@ -35,6 +36,8 @@ func openLog(path string, people io.Writer) (*runLog, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the run's log: %w", err)
 	}
+	// The lock shows `schism serve` that the run goes on. Some file systems have no locks.
+	_ = syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if people == nil {
 		people = io.Discard
 	}

@@ -78,3 +78,21 @@ func TestTally_UsedKeys(t *testing.T) {
 		t.Errorf("used: %v", got)
 	}
 }
+
+// By this lock, `schism serve` knows that a run goes on.
+func TestRunLog_IsLocked(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "schism.log")
+	l, err := openLog(path, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	other, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	if err := syscall.Flock(int(other.Fd()), syscall.LOCK_SH|syscall.LOCK_NB); err != syscall.EWOULDBLOCK {
+		t.Errorf("a second lock: %v", err)
+	}
+}

@@ -17,6 +17,7 @@ type frame struct {
 	Glyph                              template.HTML
 	Icon                               template.URL
 	Facts                              []fact
+	Live                               bool // the page asks its server for changes
 }
 
 //go:embed frame.html
@@ -25,7 +26,7 @@ var frameHTML string
 // show gives the page the colour and the sign of a verdict.
 func (f *frame) show(v checker.Verdict) { f.Class, f.Glyph, f.Icon = v.String(), glyph(v), icon(v) }
 
-func (frame) Policy() string      { return policy() }
+func (frame) Policy() string      { return policy(scriptJS) }
 func (frame) Style() template.CSS { return template.CSS(styleCSS) }
 
 // framed returns a page that uses the templates of frame.html.

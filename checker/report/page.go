@@ -53,7 +53,7 @@ func newPage(in Input) *page {
 	nodes := nodesOf(in)
 	c := newTimeline(in.History, nodes)
 	p := &page{
-		Policy: policy(), Style: template.CSS(styleCSS), Script: template.JS(scriptJS),
+		Policy: policy(scriptJS), Style: template.CSS(styleCSS), Script: template.JS(scriptJS),
 		Run: runLine(in), Version: in.Result.Versions.Schism,
 		Facts: facts(in), YAML: plain(in.Scenario.YAML), About: ellipsis(plain(in.Scenario.Description), 1000),
 	}

@@ -71,10 +71,10 @@ func Write(w io.Writer, in Input) error {
 
 // policy allows the page only its own style and script, identified by their hashes. Even if a value
 // of the history got past the escaping, it could neither run nor load anything.
-func policy() string {
+func policy(script string) string {
 	return fmt.Sprintf("default-src 'none'; style-src 'sha256-%s'; script-src 'sha256-%s'; img-src data:; base-uri "+
 		"'none'; form-action 'none'",
-		digest(styleCSS), digest(scriptJS))
+		digest(styleCSS), digest(script))
 }
 
 func digest(s string) string {

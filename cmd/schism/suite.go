@@ -14,6 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker"
+	"schism/history"
+	"schism/internal/browse"
 	"schism/run"
 	"schism/run/suite"
 )
@@ -49,11 +51,12 @@ On a busy machine a run may test nothing. A run that is unexpectedly vacuous or
 unknown is repeated once, alone, after all others. The second result counts, and the
 table shows which runs were repeated. A run that found an anomaly is never repeated.
 
-index.html in the store directory links to all reports. --junit writes the results for
-CI servers, and --summary appends them to a file as a Markdown table. On GitHub, each run
-that is not as expected also gets an annotation. If any scenario has an error, nothing
-runs. The exit status is 3 if any run has no verdict, else 1 if any run is not as
-expected, else 2 if any run is undecided, else 0.`,
+The suite gets a page with its results, and index.html in the store directory lists the
+whole store. --junit writes the results for CI servers, and --summary appends them to a
+file as a Markdown table. On GitHub, each run that is not as expected also gets an
+annotation. If any scenario has an error, nothing runs. The exit status is 3 if any run
+has no verdict, else 1 if any run is not as expected, else 2 if any run is undecided,
+else 0.`,
 		Example: "  schism suite configs/raft --runtime process --jobs 2 --junit results.xml",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -122,7 +125,7 @@ func (f *suiteFlags) suite(cmd *cobra.Command, entries []*suite.Entry, title str
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "\n%s in %v; longest: %s\n", checker.ShowCount(series.Runs(), "run"),
 		time.Since(began).Round(time.Second), suite.Longest(entries))
-	warnUnwritten(cmd, errors.Join(f.writeIndex(cmd, entries, title, began), f.writeJUnit(entries, began),
+	warnUnwritten(cmd, errors.Join(f.writePages(cmd, entries, title, began), f.writeJUnit(entries, began),
 		f.writeSummary(entries, title)))
 	if os.Getenv("GITHUB_ACTIONS") == "true" {
 		fmt.Fprint(cmd.OutOrStdout(), suite.Annotations(entries, os.Getenv("GITHUB_WORKSPACE")))
@@ -145,20 +148,27 @@ func writable(path string) error {
 	return errors.Join(trial.Close(), os.Remove(trial.Name()))
 }
 
-// writeIndex writes the page with links to the reports.
-func (f *suiteFlags) writeIndex(cmd *cobra.Command, entries []*suite.Entry, title string, began time.Time) error {
-	page, err := suite.Index(entries, title, f.options.Store, began)
-	if err == nil {
-		err = os.MkdirAll(f.options.Store, 0o755)
+// writePages writes the page of the suite, and the list of the whole store.
+func (f *suiteFlags) writePages(cmd *cobra.Command, entries []*suite.Entry, title string, began time.Time) error {
+	dir, err := history.NewRunDir(f.options.Store, "_suites", began) // no scenario can have this name
+	if err != nil {
+		return fmt.Errorf("write the index page: %w", err)
 	}
-	index := filepath.Join(f.options.Store, "index.html")
+	series := suite.Count(entries)
+	about := browse.Suite{Title: title, Runs: len(entries), ExitStatus: series.ExitStatus(),
+		AsExpected: series.Runs() - series.Failed - series.Unexpected - series.Undecided, Seconds: time.Since(began).Seconds()}
+	page, err := suite.Index(entries, title, string(dir), began)
 	if err == nil {
-		err = os.WriteFile(index, page, 0o644)
+		err = about.Write(string(dir), page)
+	}
+	index := ""
+	if err == nil {
+		index, err = browse.WriteIndex(f.options.Store)
 	}
 	if err != nil {
 		return fmt.Errorf("write the index page: %w", err)
 	}
-	fmt.Fprintf(cmd.OutOrStdout(), "index    %s\n", index)
+	fmt.Fprintf(cmd.OutOrStdout(), "suite    %s\nindex    %s\n", filepath.Join(string(dir), "index.html"), index)
 	return nil
 }
 

@@ -16,7 +16,7 @@ import (
 func watchWaits(ctx context.Context, root *cobra.Command, args []string) (_ context.Context, stop func()) {
 	cmd, _, err := root.Find(args)
 	if err != nil || !cmd.HasParent() || cmd.Hidden || cmd.Parent().Hidden ||
-		slices.Contains([]string{"hunt", "node"}, cmd.Name()) {
+		slices.Contains([]string{"hunt", "node", "serve"}, cmd.Name()) {
 		return ctx, func() {}
 	}
 	say := func(line string) { fmt.Fprintln(os.Stderr, line) }
