@@ -7,9 +7,22 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"strings"
 	"testing"
 	"testing/fstest"
 )
+
+// Without Go, a schism with shared libraries cannot get into a pod, and says how to get another one.
+func TestCheckStatic(t *testing.T) {
+	const dynamic = "/bin/sh"
+	if err := CheckStatic(dynamic); err != nil {
+		t.Errorf("with Go and the source code: %v", err)
+	}
+	t.Setenv("PATH", t.TempDir())
+	if err := CheckStatic(dynamic); err == nil || !strings.Contains(err.Error(), "CGO_ENABLED=0 go install") {
+		t.Errorf("without Go: %v", err)
+	}
+}
 
 // An engine of another platform gets the schism that a released program carries. Other programs
 // stay what they are.

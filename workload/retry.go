@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/internal/reasons"
+	"schism/internal/waiting"
 )
 
 // Retry decides what clients do after a failed attempt.
@@ -86,6 +88,9 @@ func Reconnect(session uint64, mode Retry, dial Dial, nodes []string, first int,
 // OpenSession opens a session at the first node that answers. It returns 0 if the system has no
 // sessions.
 func OpenSession(ctx context.Context, dial Dial, nodes []string) (session uint64, err error) {
+	ctx, done := waiting.For(ctx, "a node to open a session")
+	defer done()
+	var refused reasons.Count
 	for {
 		for _, node := range nodes {
 			client := dial(node)
@@ -97,9 +102,11 @@ func OpenSession(ctx context.Context, dial Dial, nodes []string) (session uint64
 			if !ok || err == nil {
 				return session, nil
 			}
+			refused.Add(node, "", err.Error())
 		}
+		waiting.Seen(ctx, refused.ByNode())
 		if sleep(ctx, firstPause); ctx.Err() != nil {
-			return 0, fmt.Errorf("open a session: %w", err)
+			return 0, fmt.Errorf("open a session: %s", refused.ByNode())
 		}
 	}
 }

@@ -75,7 +75,8 @@ func (p Plan) basis(h *history.History) (*checker.Basis, []checker.Worth) {
 			missed = cmp.Or(missed, fmt.Sprintf("no operation was sent during the last %s of %s, which lasted %s",
 				checker.ShowSpan(gone), checker.FaultText(f), checker.ShowSpan(endOf(h, f)-f.Active)))
 		case !t.Instant && rates.due(f.Active, endOf(h, f)) >= fewestDue:
-			missed = cmp.Or(missed, "no operation was sent during "+checker.FaultText(f))
+			missed = cmp.Or(missed, "no operation was sent during "+checker.FaultText(f)+
+				failures(h, func(o *history.Operation) bool { return f.Active <= o.CallTime && o.CallTime <= endOf(h, f) }))
 		}
 	}
 	b.Sent, b.Answered, b.Load = len(sent), len(answered), p.Pace.load(h, rates)

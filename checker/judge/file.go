@@ -165,7 +165,8 @@ func (i imported) Check(context.Context, *history.History) checker.Check {
 	}
 	if !i.showsState() {
 		c.Verdict = checker.Vacuous
-		c.Message += " No successful operation shows the state of the system, so nothing was tested."
+		c.Message += " No successful operation shows the state of the system, so nothing was tested" +
+			failures(i.History, func(*history.Operation) bool { return true }) + "."
 	}
 	if i.Nemesis > 0 {
 		c.Figures["events_of_nemesis"] = float64(i.Nemesis)

@@ -40,10 +40,14 @@ func TestWatch(t *testing.T) {
 			resume := Pause(ctx)
 			time.Sleep(20 * s)
 			resume()
-			time.Sleep(8 * s)
-			Next(ctx, "the end")
-			time.Sleep(s)
-		}, "\n28 waiting for the end (0s)"},
+			time.Sleep(11 * s)
+		}, "\n30 waiting for the work (30s)"},
+		"only brief steps": {func(ctx context.Context) {
+			for range 22 {
+				Next(ctx, "a key")
+				time.Sleep(s / 2)
+			}
+		}, "\n10 waiting for a key (0s)"},
 		"nodes": {func(ctx context.Context) {
 			for node, answer := range map[string]string{"n1": "dial :71", "n2": "\x1b[2J\nno", "n3": "dial :73", "n4": ""} {
 				ctx, done := ForNode(ctx, node, "to start")

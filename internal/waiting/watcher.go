@@ -90,7 +90,11 @@ func (w *watcher) due() []report {
 			last = w.said
 		}
 	}
-	if time.Since(last) < min(max(Long, oldest/3), longestGap) {
+	gap := min(max(Long, oldest/3), longestGap)
+	if oldest < brief { // this step has just begun, and may end at once
+		gap += Long
+	}
+	if time.Since(last) < gap {
 		return nil
 	}
 	w.heard, w.said = time.Now(), time.Now()
