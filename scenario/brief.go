@@ -7,6 +7,10 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
+// elsewhere is a file in a folder that no scenario names. A path whose default is the scenario's
+// folder then stays, even if it is the working directory.
+const elsewhere = "/schism/elsewhere/scenario.yaml"
+
 // Brief returns the shortest YAML that reads as this scenario: without everything that has its
 // usual value. Paths in it are absolute, so the file can stand anywhere.
 func (s *Scenario) Brief() ([]byte, error) {
@@ -25,7 +29,7 @@ func (s *Scenario) Brief() ([]byte, error) {
 		if err != nil {
 			return false
 		}
-		shorter, err := Parse("", text)
+		shorter, err := Parse(elsewhere, text)
 		if err != nil {
 			return false
 		}

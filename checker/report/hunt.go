@@ -26,11 +26,12 @@ type Hunt struct {
 type HuntFinding struct {
 	Anomaly string // its name, such as lost-write
 	Message string
-	Often   string // how often it comes back
-	File    string // of the smallest scenario
-	Text    string // its YAML; empty if the anomaly did not come back
-	Control string // the YAML of a scenario that is valid; may be empty
-	Change  string // what the control does differently
+	Others  []string // the messages of the other anomalies that it causes
+	Often   string   // how often it comes back
+	File    string   // of the smallest scenario
+	Text    string   // its YAML; empty if the anomaly did not come back
+	Control string   // the YAML of a scenario that is valid; may be empty
+	Change  string   // what the control does differently
 	Reports []HuntReport
 }
 

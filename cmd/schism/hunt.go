@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,7 +40,8 @@ settings. It keeps everything that the scenario sets, except for faults and expe
 To try several values for a setting of the system, list them under vary.
 
 If a run finds an anomaly, the hunt reproduces it and shrinks the failing scenario. The
-result is a small scenario for "schism run", and a control: the same without the cause.`,
+result is a small scenario for "schism run", and a control: the same without the cause.
+Meanwhile, it spends at least half of its time on the search for other causes.`,
 		Example: `  schism hunt db.yaml --for 30m
   schism hunt --resume store/hunt-db/2026-01-31T10-15-00`,
 		Args:              cobra.MaximumNArgs(1),
@@ -59,6 +61,7 @@ result is a small scenario for "schism run", and a control: the same without the
 	flags.StringVar(&f.state.Variant, "variant", "", "the variant of the scenario, if it has variants")
 	flags.StringSliceVar(&f.state.Without, "without", nil, "faults to exclude: power-loss,clock")
 	flags.StringSliceVar(&f.state.With, "with", nil, "faults to add, which few systems promise to survive: corrupt")
+	flags.StringSliceVar(&f.state.Ignore, "ignore", nil, "anomalies that you know, and that are no findings: stale-read")
 	flags.IntVar(&f.options.Jobs, "jobs", 0,
 		"how many scenarios run at the same time (default: 2 per CPU with child processes, else 1 per CPU)")
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,
@@ -128,17 +131,25 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 func huntSummary(s *hunt.State, dir string) string {
 	var b strings.Builder
 	for _, f := range s.Findings {
-		fmt.Fprintf(&b, "\n%s\n%s%s", f.Name, wrap(f.Message, "  "), wrap(f.Often(), "  "))
-		if text, err := os.ReadFile(filepath.Join(dir, f.Name+".yaml")); err == nil {
-			fmt.Fprintf(&b, "\n%s", indent(string(text)))
+		fmt.Fprintf(&b, "\n%s\n", f.Name)
+		for _, text := range append(f.Messages(), f.Often()) {
+			b.WriteString(wrap(history.Plain(text), "  "))
+		}
+		file := filepath.Join(dir, f.Name+".yaml")
+		if text, err := os.ReadFile(file); err == nil {
+			fmt.Fprintf(&b, "  schism run %s\n\n%s", checker.ShowPath(file), indent(string(text)))
 		}
 	}
 	found := checker.ShowCount(len(s.Findings), "finding")
 	if len(s.Undecided) > 0 {
 		found = checker.ShowCount(len(s.Undecided), "undecided run") + " and " + found
 	}
-	fmt.Fprintf(&b, "\n%s in %v: %s\npage     %s\n", found, s.Spent.Round(time.Second), s.Counts(),
-		filepath.Join(dir, "index.html"))
+	fmt.Fprintf(&b, "\n%s in %v: %s\npage     %s\n", found, s.Spent.Round(time.Second),
+		cmp.Or(s.Counts(), "no run is over"), filepath.Join(dir, "index.html"))
+	open := slices.ContainsFunc(s.Findings, func(f *hunt.Finding) bool { return !f.Examined })
+	if open || len(s.Findings)+s.Verdicts[checker.Valid.String()] == 0 {
+		fmt.Fprintf(&b, "go on    schism hunt --resume %s --for 30m\n", checker.ShowPath(dir))
+	}
 	return b.String()
 }
 
@@ -163,6 +174,7 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 		if err != nil {
 			return nil, err
 		}
+		state.Ignore = slices.Compact(slices.Sorted(slices.Values(append(state.Ignore, f.state.Ignore...))))
 		if cmd.Flags().Changed("for") {
 			state.For = state.Spent + f.state.For
 		}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,50 +18,70 @@ import (
 
 // change makes a scenario a bit smaller.
 type change struct {
-	*small // the scenario after it
+	s *scenario.Scenario // after it
 	Attempt
 }
 
-// changes returns what could make a scenario smaller, the boldest changes first. free says which
-// settings may return to their usual values.
+// atOnce begins the words for several edits together.
+const atOnce = "at once: "
+
+// changes returns what could make a scenario smaller, apart from fewer faults: all at once, then
+// in halves. free says which settings may return to their usual values.
 func changes(now *small, free func(path string) bool) iter.Seq[change] {
-	smaller := func(doc *yaml.Node) []edit {
-		return slices.Concat(shorterRun(now.s, doc), dropFields(doc, free), smallerValues(now.s, doc), shorterTimes(doc))
+	return apply(now, func(s *scenario.Scenario, doc *yaml.Node) (edits []edit) {
+		least, modest := smallerValues(s, doc)
+		all := slices.Concat(least, dropFields(doc, free), plainCuts(doc), earlierStart(doc), shorterTimes(doc))
+		for _, some := range halves(all) {
+			if len(some) > 0 {
+				edits = append(edits, together(some))
+			}
+		}
+		return append(edits, modest...)
+	})
+}
+
+func together(edits []edit) edit {
+	if len(edits) == 1 {
+		return edits[0]
 	}
-	ofSteps := func(doc *yaml.Node) []edit {
-		return slices.Concat(oneEpisode(doc), dropSteps(doc), bareSteps(doc), plainNodes(doc))
+	var all []string
+	for _, e := range edits {
+		all = append(all, e.what)
 	}
+	return edit{atOnce + strings.Join(all, "; "), func() {
+		for _, e := range edits {
+			e.do()
+		}
+	}}
+}
+
+// apply returns the scenario after each edit of a list, unless an earlier one had the same result.
+func apply(now *small, list func(*scenario.Scenario, *yaml.Node) []edit) iter.Seq[change] {
 	return func(yield func(change) bool) {
-		count := make(map[string]int)
-		for k, list := range []func(doc *yaml.Node) []edit{ofSteps, smaller} {
-			for i := 0; ; i++ {
-				what, text := edited(now.text, list, i)
-				if what == "" {
-					break
-				}
-				count[what]++
-				s, err := scenario.Parse("", text)
-				if err == nil && fair(now.s, s) && !yield(change{&small{s, text}, Attempt{what, count[what], k == 0}}) {
-					return
-				}
+		count, seen := make(map[string]int), make(map[string]bool)
+		for i := 0; ; i++ {
+			doc := now.doc()
+			edits := list(now.s, doc)
+			if i == len(edits) {
+				return
+			}
+			what := edits[i].what
+			count[what]++
+			edits[i].do()
+			text, err := yaml.Marshal(doc)
+			if err != nil || seen[string(text)] {
+				continue
+			}
+			seen[string(text)] = true
+			s, err := scenario.Parse("", text)
+			if err != nil || !fair(now.s, s) {
+				continue
+			}
+			if !yield(change{s, Attempt{what, count[what], !slices.Equal(faults(s), faults(now.s))}}) {
+				return
 			}
 		}
 	}
-}
-
-// edited returns a text after the ith edit of a list. what is empty if there are fewer.
-func edited(text []byte, list func(doc *yaml.Node) []edit, i int) (what string, changed []byte) {
-	var doc yaml.Node
-	if err := yaml.Unmarshal(text, &doc); err != nil {
-		return "", nil
-	}
-	edits := list(doc.Content[0])
-	if i >= len(edits) {
-		return "", nil
-	}
-	edits[i].do()
-	changed, _ = scenario.Layout(&doc) // an empty text is no scenario
-	return edits[i].what, changed
 }
 
 // fair reports whether a changed scenario tests the same system, with faults that it must survive.
@@ -101,182 +120,63 @@ func drop(n *yaml.Node, name string) {
 	}
 }
 
-// lists returns all lists of steps, each before those inside its steps.
-func lists(doc *yaml.Node) (all []*yaml.Node) {
-	schedule := field(doc, "nemesis")
-	if schedule == nil {
-		return nil
+// steps returns all steps of the document.
+func steps(doc *yaml.Node) (all []*yaml.Node) {
+	for _, sequence := range sequences(doc) {
+		all = append(all, stepsIn(sequence)...)
 	}
-	var visit func(steps *yaml.Node)
-	visit = func(steps *yaml.Node) {
-		for _, step := range steps.Content {
-			for _, name := range []string{"sequence", "meanwhile"} {
-				if inner := field(step, name); inner != nil {
-					all = append(all, inner)
-					visit(inner)
-				}
-			}
-		}
-	}
-	visit(schedule)
-	return append([]*yaml.Node{schedule}, all...)
+	return all
 }
 
-// oneEpisode removes all faults, or keeps a single episode. The last one comes first, because a run
-// ends at its first anomaly.
-func oneEpisode(doc *yaml.Node) []edit {
-	schedule := field(doc, "nemesis")
-	if schedule == nil {
-		return nil
-	}
-	edits := []edit{{"without faults", func() { withoutFaults(doc) }}}
-	for _, entry := range schedule.Content {
-		steps := field(entry, "sequence")
-		if steps == nil || len(steps.Content) == 1 {
-			continue
-		}
-		for _, step := range slices.Backward(steps.Content) {
-			if hasFault(step) {
-				edits = append(edits, edit{"only " + words([]*yaml.Node{step}), func() {
-					schedule.Content, steps.Content = []*yaml.Node{entry}, []*yaml.Node{step}
-				}})
-			}
-		}
-	}
-	return edits
-}
-
-// dropSteps removes halves of a list of steps, then single steps.
-func dropSteps(doc *yaml.Node) []edit {
-	var edits []edit
-	for _, list := range lists(doc) {
-		for size := (len(list.Content) + 1) / 2; size > 0; size /= 2 {
-			for i := 0; i < len(list.Content) && len(list.Content) > size; i += size {
-				end := min(i+size, len(list.Content))
-				edits = append(edits, edit{"without " + words(list.Content[i:end]),
-					func() { list.Content = slices.Delete(list.Content, i, end) }})
-			}
-		}
-	}
-	return edits
-}
-
-func withoutFaults(doc *yaml.Node) {
-	drop(doc, "nemesis")
-	put(doc, "workload", "duration", "5s")
-	drop(field(doc, "workload"), "stop")
-}
-
-// bareSteps removes a fault around others, or the others inside it.
-func bareSteps(doc *yaml.Node) []edit {
-	var edits []edit
-	for _, list := range lists(doc) {
-		for i, step := range list.Content {
-			inner := field(step, "meanwhile")
-			if inner == nil {
-				continue
-			}
-			edits = append(edits, edit{"without " + words([]*yaml.Node{step}) + " around its steps", func() {
-				list.Content = slices.Replace(list.Content, i, i+1, inner.Content...)
-			}}, edit{"without the steps inside " + words([]*yaml.Node{step}), func() { hollow(step) }})
-		}
-	}
-	return edits
-}
-
-// hollow lets a fault last for a time instead of the steps inside it.
-func hollow(step *yaml.Node) {
-	drop(step, "meanwhile")
-	step.Content = append(step.Content, scalar("for"), scalar("1s"))
-}
-
-var nodesOf = regexp.MustCompile(`nodes of \w+`)
-
-// plainNodes replaces the nodes of an earlier step by other ones, so that this step is not needed,
-// and shapes of partitions by two groups.
-func plainNodes(doc *yaml.Node) []edit {
-	var edits []edit
-	var visit func(n *yaml.Node)
-	visit = func(n *yaml.Node) {
-		if cut := field(n, "partition"); cut != nil && cut.Kind == yaml.ScalarNode {
+// plainCuts replaces shapes of partitions by two groups.
+func plainCuts(doc *yaml.Node) (edits []edit) {
+	for _, step := range steps(doc) {
+		if cut := field(step, "partition"); cut != nil && cut.Kind == yaml.ScalarNode {
 			edits = append(edits, edit{"partition: [minority, rest] in place of " + cut.Value, func() {
 				*cut = yaml.Node{Kind: yaml.SequenceNode,
 					Content: []*yaml.Node{scalar(string(nemesis.Minority)), scalar(string(nemesis.Rest))}}
 			}})
 		}
-		if again := nodesOf.FindString(n.Value); again != "" {
-			for _, selector := range []nemesis.Selector{nemesis.Leader, nemesis.One, nemesis.All} {
-				edits = append(edits, edit{fmt.Sprintf("%s in place of the %s", selector, again),
-					func() { n.Value = strings.ReplaceAll(n.Value, again, string(selector)) }})
-			}
-		}
-		for _, child := range n.Content {
-			visit(child)
-		}
 	}
-	visit(doc)
 	return edits
-}
-
-// words names some steps. Of several, it names only the faults.
-func words(steps []*yaml.Node) string {
-	var names []string
-	for _, step := range steps {
-		if len(steps) == 1 || hasFault(step) {
-			value, _ := yaml.Marshal(step.Content[1])
-			names = append(names, step.Content[0].Value+": "+strings.TrimSpace(string(value)))
-		}
-	}
-	return cmp.Or(strings.Join(slices.Compact(names), ", "), "some pauses")
-}
-
-// hasFault reports whether a step has a fault, which schism writes first.
-func hasFault(step *yaml.Node) bool {
-	return slices.Contains(nemesis.KindNames(), step.Content[0].Value)
 }
 
 func scalar(text string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: text} }
 
-// shorterRun returns changes of the length of a run without faults.
-func shorterRun(s *scenario.Scenario, doc *yaml.Node) []edit {
-	var edits []edit
-	for _, length := range []time.Duration{time.Second, 3 * time.Second} {
-		if len(s.Nemesis) == 0 && length < s.Workload.Duration {
-			edits = append(edits, edit{fmt.Sprintf("duration: %v", length),
-				func() { put(doc, "workload", "duration", length.String()) }})
-		}
-	}
-	return edits
-}
-
 // fewestNodes is the size of the smallest cluster that survives the loss of a node.
 const fewestNodes = 3
 
-// smallerValues returns changes to fewer nodes, clients and keys. Each node keeps a client that
-// writes. Else a run tests nothing when a node without one leads, and no control is always valid.
-func smallerValues(s *scenario.Scenario, doc *yaml.Node) []edit {
+// smallerValues returns changes to the fewest nodes, clients, keys and operations, and modest ones
+// in case these go too far. Each node keeps a client that writes. Else a run tests nothing when a
+// node without one leads, and no control is always valid.
+func smallerValues(s *scenario.Scenario, doc *yaml.Node) (least, modest []edit) {
 	clients := len(s.Layout().Serving(s.Nodes()))
 	if s.Workload.Watchers {
 		clients *= 2
 	}
-	var edits []edit
-	for _, v := range []struct {
-		section, name string
-		now           int
-		values        []int
-	}{
-		{"cluster", "nodes", s.Cluster.Nodes, []int{fewestNodes}},
-		{"workload", "clients", s.Workload.Clients, []int{clients, 3 * clients}},
-		{"workload", "keys", s.Workload.Keys, []int{1}},
-	} {
-		for _, value := range v.values {
-			if value < v.now {
-				edits = append(edits, edit{fmt.Sprintf("%s: %d", v.name, value),
-					func() { put(doc, v.section, v.name, strconv.Itoa(value)) }})
-			}
+	lower := func(section, name string, now, value int, unit string) []edit {
+		if value >= now {
+			return nil
 		}
+		text := strconv.Itoa(value) + unit
+		return []edit{{name + ": " + text, func() { put(doc, section, name, text) }}}
 	}
-	return edits
+	w := s.Workload
+	least = slices.Concat(lower("cluster", "nodes", s.Cluster.Nodes, fewestNodes, ""),
+		lower("workload", "keys", w.Keys, 1, ""), lower("workload", "rate", int(w.Rate), 50, "/s"),
+		lower("workload", "clients", w.Clients, clients, ""))
+	if len(least) > 0 && w.Once >= clients && w.Clients > clients { // some clients must still retry
+		fewer := &least[len(least)-1]
+		*fewer = edit{fewer.what, together(append(lower("workload", "once", w.Once, clients/2, ""), *fewer)).do}
+	}
+	modest = slices.Concat(lower("workload", "rate", int(w.Rate), 150, "/s"),
+		lower("workload", "clients", w.Clients, max(3*clients, w.Once+1), ""))
+	if len(s.Nemesis) == 0 {
+		seconds := int(w.Duration.Seconds())
+		least = append(least, lower("workload", "duration", seconds, 2, "s")...)
+		modest = append(modest, lower("workload", "duration", seconds, max(5, seconds/2), "s")...)
+	}
+	return least, modest
 }
 
 // put writes a value into a section of the document.
@@ -290,50 +190,85 @@ func put(doc *yaml.Node, section, name, value string) {
 	outer.Content = append(outer.Content, scalar(name), scalar(value))
 }
 
-// kept are fields that say what is tested, or how large a run is. Without a rate, it has no limit.
-func kept() []string {
-	return []string{"name", "nemesis", "cluster.nodes", "cluster.runtime", "workload.clients", "workload.keys",
-		"workload.duration", "workload.rate", "workload.stop"}
-}
-
-// dropFields returns settings to their usual values.
-func dropFields(doc *yaml.Node, free func(path string) bool) []edit {
-	var edits []edit
-	var visit func(n *yaml.Node, above string)
-	visit = func(n *yaml.Node, above string) {
-		for i := 0; i+1 < len(n.Content); i += 2 {
-			key, value := n.Content[i].Value, n.Content[i+1]
-			path := above + key
-			if free(path) && !slices.ContainsFunc(kept(), func(k string) bool { return within(k, path) }) {
-				edits = append(edits, edit{"without " + path, func() { drop(n, key) }})
-			}
-			if value.Kind == yaml.MappingNode {
-				visit(value, path+".")
+// droppable returns the paths of the settings that have a usual value to return to. The cluster's
+// command, the client and the checks say what is tested, and have none. Without a rate, a run has no
+// limit.
+func droppable(doc *yaml.Node) (paths []string) {
+	kept := []string{"name", "clients", "keys", "duration", "rate", "stop"}
+	for _, section := range []string{"cluster.options", "workload"} {
+		fields := cmp.Or(fieldAt(doc, section), new(yaml.Node)).Content
+		for i := 0; i < len(fields); i += 2 {
+			if section != "workload" || !slices.Contains(kept, fields[i].Value) {
+				paths = append(paths, section+"."+fields[i].Value)
 			}
 		}
 	}
-	visit(doc, "")
+	if field(doc, "seed") != nil {
+		paths = append(paths, "seed")
+	}
+	return paths
+}
+
+// mayCause reports whether a setting may be the cause of an anomaly. The others only change how
+// likely the clients are to see one.
+func mayCause(path string) bool {
+	return strings.Contains(path, ".") &&
+		!slices.Contains([]string{"workload.mix", "workload.watchers", "workload.timeout", "workload.once"}, path)
+}
+
+// fieldAt returns the value at a path, or nil.
+func fieldAt(n *yaml.Node, path string) *yaml.Node {
+	for name := range strings.FieldsFuncSeq(path, func(c rune) bool { return c == '.' }) {
+		if n = field(n, name); n == nil {
+			break
+		}
+	}
+	return n
+}
+
+// dropFields returns settings to their usual values.
+func dropFields(doc *yaml.Node, free func(path string) bool) (edits []edit) {
+	for _, path := range droppable(doc) {
+		if i := strings.LastIndexByte(path, '.') + 1; free(path) {
+			edits = append(edits, edit{"without " + path, func() { drop(fieldAt(doc, path[:i]), path[i:]) }})
+		}
+	}
 	return edits
 }
 
-// shorterTimes halves how long faults and pauses last.
-func shorterTimes(doc *yaml.Node) []edit {
-	const least = 200 * time.Millisecond
-	var edits []edit
-	for _, list := range lists(doc) {
-		for _, step := range list.Content {
-			for _, name := range []string{"for", "wait"} {
-				value := field(step, name)
-				if value == nil {
-					continue
-				}
-				span, err := time.ParseDuration(value.Value)
-				if shorter := (span / 2).Round(least / 2); err == nil && span >= least {
-					edits = append(edits, edit{fmt.Sprintf("%s: %v in place of %v", name, shorter, span),
-						func() { value.Value = shorter.String() }})
-				}
-			}
+// earlierStart removes the waits before the first fault of each sequence.
+func earlierStart(doc *yaml.Node) []edit {
+	late := slices.DeleteFunc(sequences(doc), func(s *yaml.Node) bool { return !waits(s.Content[0]) })
+	if len(late) == 0 {
+		return nil
+	}
+	return []edit{{"without the first waits", func() {
+		for _, sequence := range late {
+			sequence.Content = sequence.Content[max(0, slices.IndexFunc(sequence.Content, hasFault)):]
 		}
+	}}}
+}
+
+// shorterTimes halves long faults, and all long waits together. Short ones are not worth a run.
+func shorterTimes(doc *yaml.Node) (edits []edit) {
+	const long = 3 * time.Second
+	var waits []edit
+	for _, step := range steps(doc) {
+		value := cmp.Or(field(step, "for"), field(step, "wait"), new(yaml.Node))
+		span, err := time.ParseDuration(value.Value)
+		if err != nil || span < long {
+			continue
+		}
+		shorter := (span / 2).Round(100 * time.Millisecond)
+		halve := edit{fmt.Sprintf("%s for %v", step.Content[0].Value, shorter), func() { value.Value = shorter.String() }}
+		if hasFault(step) {
+			edits = append(edits, halve)
+		} else {
+			waits = append(waits, halve)
+		}
+	}
+	if len(waits) > 0 {
+		edits = append(edits, edit{"shorter waits, such as " + waits[0].what, together(waits).do})
 	}
 	return edits
 }

@@ -1,14 +1,14 @@
 package hunt
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"schism/scenario"
 )
 
 // controlRuns returns how many valid runs in a row make a control, if this share of the runs of
@@ -23,31 +23,57 @@ func controlRuns(share float64) int {
 	return runs
 }
 
-// control writes a scenario that is valid in so many runs, and returns how it differs from now: it
-// lacks as few faults as possible, or else a setting. It returns "" if there is none.
-func (h *hunt) control(ctx context.Context, now *small, f *Finding, runs int) (string, error) {
-	all := slices.Collect(changes(now, func(string) bool { return true }))
-	lacks := func(c change) int { return cmp.Or(len(faults(now.s))-len(faults(c.s)), math.MaxInt) }
-	slices.SortStableFunc(all, func(a, b change) int { return cmp.Compare(lacks(a), lacks(b)) })
-	// A candidate that fails must not replace the report of the smallest scenario.
-	aside := &Finding{Name: filepath.Join(trials, "control"), Anomalies: f.Anomalies}
-	for _, c := range all {
-		next, err := compact(c.text)
-		if err != nil || bytes.Equal(next.text, now.text) {
+// withoutCause returns the edits that may remove the cause of an anomaly: one fault, all of them,
+// or a setting. Fewer clients or checks would only hide it, and another command or client would
+// test something else.
+func withoutCause(s *scenario.Scenario, doc *yaml.Node) []edit {
+	return slices.Concat(withoutEach(doc), withoutAll(s, doc), dropFields(doc, mayCause))
+}
+
+// control looks for a scenario that is valid, and differs as little as possible from that of the
+// finding. This ends the examination.
+func (h *hunt) control(ctx context.Context, f *Finding, now *small) error {
+	runs := controlRuns(float64(f.Failed) / float64(f.Of))
+	for c := range apply(now, withoutCause) {
+		if slices.Contains(f.Rejected, c.Attempt) {
 			continue
 		}
-		t, err := h.repeat(ctx, next.s, aside, 1, runs)
-		if err != nil || ctx.Err() != nil {
-			return "", err
+		t, err := h.repeat(ctx, f, c.s, "a control "+c.What, func(t tally) int {
+			if t.valid+t.vacuous < t.runs || t.vacuous > runs/2 {
+				return 0
+			}
+			return runs - t.valid
+		})
+		if err != nil {
+			return err
 		}
-		if t.valid == runs {
-			h.o.Say("%s has a control: %s, all of %d runs are valid", f.Name, c.What, runs)
-			head := comment(fmt.Sprintf("The control of %s.yaml: %s, all of %d runs were valid.", f.Name, c.What, runs))
-			return c.What, os.WriteFile(h.controlFile(f), append([]byte(head), next.text...), 0o644)
+		if t.valid < runs {
+			h.update(func() { f.Rejected = append(f.Rejected, c.Attempt) })
+			continue
 		}
+		if err := h.writeControl(f, c, t); err != nil {
+			return err
+		}
+		h.update(func() { f.Examined, f.Control, f.Rejected = true, c.What, nil })
+		return nil
 	}
-	h.o.Say("%s has no control: no smaller scenario is valid %d times in a row", f.Name, runs)
-	return "", nil
+	h.o.Say("%s has no control: without any one fault or setting, it is not valid %d times", f.Name, runs)
+	h.update(func() { f.Examined, f.Rejected = true, nil })
+	return nil
+}
+
+func (h *hunt) writeControl(f *Finding, c change, t tally) error {
+	s, err := brief(c.s)
+	if err != nil {
+		return err
+	}
+	outcome := fmt.Sprintf("all of %d runs were valid", t.runs)
+	if t.vacuous > 0 {
+		outcome = fmt.Sprintf("%d runs were valid, and %d vacuous", t.valid, t.vacuous)
+	}
+	h.o.Say("%s has a control: %s, %s", f.Name, c.What, outcome)
+	head := comment(fmt.Sprintf("The control of %s.yaml: %s, %s.", f.Name, c.What, outcome))
+	return replace(h.controlFile(f), append([]byte(head), s.text...))
 }
 
 func (h *hunt) controlFile(f *Finding) string { return h.path(f.Name + "-control.yaml") }

@@ -1,7 +1,10 @@
 package hunt
 
 import (
+	"bytes"
 	"context"
+	"errors"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -31,9 +34,9 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 			}
 			return r, err
 		}
-		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}}
-		h := &hunt{space: few(t), o: Options{Dir: t.TempDir(), Jobs: 1, Say: t.Logf}, play: play, state: &State{}}
-		if err := h.conclude(t.Context(), f, now); err != nil {
+		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}}
+		h := &hunt{space: &space{}, o: options(t, 2), play: play, state: &State{}}
+		if err := errors.Join(h.count(t.Context(), f, now), h.control(t.Context(), f, now)); err != nil {
 			t.Fatal(err)
 		}
 		if got := faultsIn(t, h.controlFile(f)); len(got) != 1 || got[0] == cause {
@@ -42,6 +45,39 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 		if got := faultsIn(t, history.RunDir(h.path(f.Name)).Scenario()); !slices.Equal(got, faults(now.s)) {
 			t.Errorf("the run of the finding has %v, want %v", got, faults(now.s))
 		}
+	}
+}
+
+// A control tests the same program with the same client, and both files run in any folder.
+func TestControl_SameProgram(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	s, err := scenario.Parse("own.yaml", []byte(`
+name: own
+cluster: {binary: /bin/sleep, nodes: 3, ports: [client], command: "sleep 60", env: {A: b}}
+client: {exec: ./client, spares: 2}
+workload: {name: append, clients: 20, timeout: 3s, loop: open, rate: 10/s, duration: 1m}
+checks: [linearizable]
+nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	now, err := brief(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(filepath.Dir(dir))
+	var got []string
+	for c := range apply(now, withoutCause) {
+		got = append(got, c.What)
+		if text, err := c.s.Encode(); err != nil || !bytes.Contains(text, []byte("dir: "+dir+"\n")) {
+			t.Errorf("%s, the client has lost its folder: %v\n%s", c.What, err, text)
+		}
+	}
+	want := []string{"without pause: one", "without kill: one", "without faults", "without workload.loop"}
+	if !slices.Equal(got, want) {
+		t.Errorf("the controls are %q, want %q", got, want)
 	}
 }
 

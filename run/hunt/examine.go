@@ -1,128 +1,229 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"schism/checker"
 	"schism/history"
 	"schism/scenario"
 )
 
-// next returns a finding that was not examined yet, or nil.
+// next returns the finding whose examination is most urgent, or nil if all are examined. The search
+// gains most from the early stages. A finding that has failed to come back before comes last.
 func (h *hunt) next() *Finding {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if i := slices.IndexFunc(h.state.Findings, func(f *Finding) bool { return !f.Examined }); i >= 0 {
-		return h.state.Findings[i]
-	}
-	return nil
-}
-
-// examine finds out whether an anomaly is known, whether it comes back, and how small the scenario
-// for it can be. If ctx ends, the smallest scenario so far stays, and a later start of the hunt
-// goes on.
-func (h *hunt) examine(ctx context.Context, f *Finding) error {
-	dir := history.RunDir(h.runDir(f.Runs[0]))
-	text, err := os.ReadFile(dir.Scenario())
-	if err != nil {
-		return err
-	}
-	// If a system does not say who leads, its roles often go with the names of its nodes.
-	if text, err = struck(text, dir, !h.leads); err != nil {
-		return err
-	}
-	first, err := compact(text)
-	if err != nil {
-		return err
-	}
-	known, err := h.known(ctx, first, f)
-	if err != nil {
-		return err
-	}
-	if known != nil {
-		h.merge(f, known)
+	open := slices.DeleteFunc(slices.Clone(h.state.Findings), func(f *Finding) bool { return f.Examined })
+	if len(open) == 0 {
 		return nil
 	}
-	now := first
-	if saved, err := os.ReadFile(h.file(f)); err == nil { // from before an interrupt
-		if now, err = compact(saved); err != nil {
-			return err
+	rank := func(f *Finding) int {
+		if f.Share == 0 && slices.ContainsFunc(f.Runs, func(n int) bool { return n < f.Runs[0] && h.fixed(n) }) {
+			return controlling + 1
 		}
+		return f.Stage
 	}
-	if f.Failed == 0 {
-		if err := h.comeBack(ctx, f, now); err != nil || f.Failed == 0 {
-			return err
-		}
-	}
-	if now, err = h.shrink(ctx, now, f); err != nil || ctx.Err() != nil {
-		return err
-	}
-	return h.conclude(ctx, f, now)
+	return slices.MinFunc(open, func(a, b *Finding) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
-// comeBack repeats the scenario of a finding, and counts how often the anomaly comes back.
-func (h *hunt) comeBack(ctx context.Context, f *Finding, s *small) error {
-	t, err := h.repeat(ctx, s.s, f, every, confirm)
-	if err == nil && t.found == 0 { // a race may need more attempts
-		t, err = h.repeat(ctx, s.s, f, every, confirm)
-		t.runs += confirm
+func (h *hunt) fixed(n int) bool { return h.state.Seen[n] != nil && h.state.Seen[n].Fixed }
+
+// examineAll examines findings, a stage at a time, until none is left or ctx ends. A later start of
+// the hunt goes on with the smallest scenario so far.
+func (h *hunt) examineAll(ctx context.Context) error {
+	h.examining.Store(true)
+	defer h.examining.Store(false)
+	defer h.locked(func() { h.doing = "" })
+	for {
+		h.update(h.reassign)
+		f := h.next()
+		if f == nil || ctx.Err() != nil {
+			return nil
+		}
+		err := h.examine(ctx, f)
+		if errors.Is(err, errOver) {
+			err = nil
+		}
+		if err := errors.Join(err, os.RemoveAll(h.path(trials))); err != nil {
+			return err
+		}
 	}
-	if err != nil || ctx.Err() != nil {
+}
+
+// examine takes a finding through its next stage.
+func (h *hunt) examine(ctx context.Context, f *Finding) error {
+	now, err := h.read(f)
+	switch {
+	case err != nil: // its run still proves it
+		h.o.Say("! %s cannot be examined: %v", f.Name, err)
+		h.update(func() { f.Examined = true })
+		return nil
+	case f.Share == 0:
+		if known, err := h.underOtherName(ctx, f, now); err != nil || known {
+			return err
+		}
+		return h.comeBack(ctx, f, now)
+	case f.Stage < counting:
+		return h.shrink(ctx, f, now)
+	case f.Stage == counting:
+		return h.count(ctx, f, now)
+	}
+	return h.control(ctx, f, now)
+}
+
+// underOtherName merges a finding into a known one whose scenario shows the new anomaly if it gets
+// the new workload. A stale read of a register is a cycle among transactions, for example.
+func (h *hunt) underOtherName(ctx context.Context, f *Finding, now *small) (bool, error) {
+	var others []*Finding
+	h.locked(func() { others = slices.Clone(h.state.Findings) })
+	for _, known := range others {
+		if known.Stage == shrinkingFaults || !subset(known.Needs, h.traits(now)) {
+			continue
+		}
+		smaller, err := h.read(known)
+		if err != nil || len(smaller.s.Nemesis) == 0 && smaller.s.Workload.Name == now.s.Workload.Name {
+			continue // nothing would set the two scenarios apart
+		}
+		moved, err := withWorkload(smaller, now)
+		if err != nil {
+			continue
+		}
+		t, err := h.repeat(ctx, f, moved, "with the faults of "+known.Name, func(t tally) int {
+			return t.missing(1, tries(known.Share))
+		})
+		if err != nil {
+			return false, err
+		}
+		if t.found > 0 {
+			h.update(func() { h.merge(f, known) })
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// withWorkload returns a scenario with the workload of another one, but with its own length.
+func withWorkload(s, other *small) (*scenario.Scenario, error) {
+	to, from := s.doc(), other.doc()
+	drop(to, "workload")
+	if workload := field(from, "workload"); workload != nil {
+		to.Content = append(to.Content, scalar("workload"), workload)
+		drop(workload, "stop")
+	}
+	put(to, "workload", "duration", s.s.Workload.Duration.String())
+	if stop := s.s.Workload.Stop; stop != "" {
+		put(to, "workload", "stop", string(stop))
+	}
+	text, err := yaml.Marshal(to)
+	if err != nil {
+		return nil, err
+	}
+	return scenario.Parse("", text)
+}
+
+// comeBack repeats the first scenario of a finding, to see how often the anomaly comes back.
+func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
+	t, err := h.repeat(ctx, f, now.s, "whether it comes back", func(t tally) int {
+		return min(confirm-t.found, lastCheck-t.runs)
+	})
+	if err != nil {
 		return err
 	}
 	if t.found == 0 {
-		h.o.Say("%s was seen once: %d more runs of the same scenario did not find it", f.Name, t.runs)
-		h.update(func() { f.Examined, f.Of = true, t.runs })
-		return nil
+		h.o.Say("%s does not come back: %d more runs of its scenario did not find it", f.Name, t.runs)
+	} else {
+		h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
 	}
-	h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
-	if err := h.write(f, s, t); err != nil {
-		return err
-	}
-	h.update(func() { f.Failed, f.Of = t.found, t.runs })
-	return nil
+	return h.adopt(f, now, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
 }
 
-// conclude measures the smallest scenario, and looks for a control.
-func (h *hunt) conclude(ctx context.Context, f *Finding, now *small) error {
-	t, err := h.repeat(ctx, now.s, f, every, lastCheck)
-	if err == nil && t.found == 0 { // it is rare, but it has come back before
-		t, err = h.repeat(ctx, now.s, f, 1, 3*lastCheck)
-		t.runs += lastCheck
-	}
-	if err != nil || ctx.Err() != nil {
+// count measures the smallest scenario anew. The runs that made it the smallest one were lucky.
+func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
+	t, err := h.repeat(ctx, f, now.s, "how often its smallest scenario fails", func(t tally) int {
+		if t.found == 0 && t.runs >= lastCheck { // it is rare, but it has come back before
+			return 4*lastCheck - t.runs
+		}
+		return lastCheck - t.runs
+	})
+	if err != nil {
 		return err
 	}
-	if err := h.write(f, now, t); err != nil {
-		return err
-	}
-	h.update(func() { f.Failed, f.Of = t.found, t.runs })
 	h.o.Say("%s: %d of %d runs of %s find it", f.Name, t.found, t.runs, h.file(f))
-	what, err := h.control(ctx, now, f, controlRuns(t.share()))
-	if err != nil || ctx.Err() != nil {
-		return err
-	}
-	h.update(func() { f.Examined, f.Control, f.Rejected = true, what, nil })
-	return nil
+	return h.adopt(f, now, t, func() { f.Stage = controlling })
 }
 
-func (h *hunt) path(name string) string { return filepath.Join(h.o.Dir, name) }
-func (h *hunt) file(f *Finding) string  { return h.path(f.Name + ".yaml") }
+// adopt makes a scenario that of a finding, with the count and the report of its own runs.
+func (h *hunt) adopt(f *Finding, s *small, t tally, also func()) (err error) {
+	h.update(func() {
+		next := *f
+		next.Failed, next.Of = t.found, t.runs
+		if t.last != nil {
+			next.Message = message(t.last, f.Anomalies[0])
+			err = errors.Join(os.RemoveAll(h.path(f.Name)), os.Rename(h.foundDir(), h.path(f.Name)))
+		}
+		if err = cmp.Or(err, h.write(&next, s)); err != nil {
+			return
+		}
+		f.Failed, f.Of, f.Message = next.Failed, next.Of, next.Message
+		if f.Stage == shrinkingFaults { // the faults that are gone may have had anomalies of their own
+			f.Shows = nil
+		}
+		f.Shows = union(f.Shows, slices.Concat(f.Anomalies[:1], t.shows))
+		for _, name := range t.shows {
+			if f.Stage > shrinkingFaults {
+				f.add(name, t.messages[name])
+			}
+		}
+		also()
+	})
+	return err
+}
 
-// write writes the smallest scenario of a finding.
-func (h *hunt) write(f *Finding, s *small, t tally) error {
-	head := comment(f.Message)
-	if t.runs > 0 {
-		head += comment(fmt.Sprintf("%d of %d runs found it, each with --stop-on-anomaly.", t.found, t.runs))
+func (h *hunt) file(f *Finding) string { return h.path(f.Name + ".yaml") }
+
+// read returns the scenario of a finding.
+func (h *hunt) read(f *Finding) (*small, error) {
+	text, err := os.ReadFile(h.file(f))
+	if err != nil {
+		return nil, err
 	}
-	return os.WriteFile(h.file(f), append([]byte(head), s.text...), 0o644)
+	s, err := scenario.Parse(h.base.Path, text)
+	return &small{s, text[len(heading.Find(text)):]}, err
+}
+
+var heading = regexp.MustCompile(`^(#.*\n)*`)
+
+// writeFirst writes the scenario of the first run of a finding.
+func (h *hunt) writeFirst(f *Finding) {
+	s, err := h.scenarioOf(f.Runs[0], f.Anomalies[0])
+	if err == nil {
+		h.fit(s.s)
+		s, err = brief(s.s)
+	}
+	if err == nil {
+		err = h.write(f, s)
+	}
+	if err != nil {
+		h.o.Say("! %s has no scenario: %v", f.Name, err)
+	}
+}
+
+// write writes the scenario of a finding.
+func (h *hunt) write(f *Finding, s *small) error {
+	often := fmt.Sprintf("Run %d of a hunt found it. This file has not run yet.", f.Runs[0])
+	if f.Of > 0 {
+		often = fmt.Sprintf("%d of %s of this file found %s.", f.Failed, checker.ShowCount(f.Of, "run"), f.Anomalies[0])
+	}
+	return replace(h.file(f), append([]byte(comment(f.Message)+comment(often)), s.text...))
 }
 
 // comment returns a text as a comment of YAML.
@@ -138,100 +239,4 @@ func comment(text string) string {
 		line += " " + word
 	}
 	return b.String() + line + "\n"
-}
-
-// merge adds the runs of a finding to one with the same cause.
-func (h *hunt) merge(f, known *Finding) {
-	_ = os.RemoveAll(h.path(f.Name)) // it may have none
-	h.update(func() {
-		known.Runs = append(known.Runs, f.Runs...)
-		h.state.Findings = slices.DeleteFunc(h.state.Findings, func(other *Finding) bool { return other == f })
-	})
-}
-
-// known returns the finding that explains another one: its smallest scenario is a part of the
-// other's, and finds the same anomaly, if need be with the workload of the other.
-func (h *hunt) known(ctx context.Context, s *small, f *Finding) (*Finding, error) {
-	for _, other := range h.state.Findings {
-		text, err := os.ReadFile(h.file(other))
-		if err != nil || !other.Examined {
-			continue // it was seen once, or the hunt knows nothing yet
-		}
-		smaller, err := compact(text)
-		if err != nil || !partOf(smaller, s) {
-			continue
-		}
-		if slices.Contains(f.Anomalies, other.Anomalies[0]) {
-			return other, nil
-		}
-		moved, err := withWorkload(smaller, s)
-		if err != nil {
-			continue
-		}
-		either := &Finding{Name: f.Name, Anomalies: slices.Concat(f.Anomalies, other.Anomalies)}
-		t, err := h.repeat(ctx, moved.s, either, 1, tries(other.share()))
-		if err != nil || t.found > 0 {
-			return other, err
-		}
-	}
-	return nil, nil
-}
-
-// withWorkload returns a scenario with the workload of another one.
-func withWorkload(s, other *small) (*small, error) {
-	var to, from yaml.Node
-	if err := errors.Join(yaml.Unmarshal(s.text, &to), yaml.Unmarshal(other.text, &from)); err != nil {
-		return nil, err
-	}
-	drop(to.Content[0], "workload")
-	if workload := field(from.Content[0], "workload"); workload != nil {
-		to.Content[0].Content = append(to.Content[0].Content, scalar("workload"), workload)
-	}
-	text, err := scenario.Layout(&to)
-	if err != nil {
-		return nil, err
-	}
-	return compact(text)
-}
-
-// partOf reports whether a scenario has all faults and settings of the system that a smaller one
-// has.
-func partOf(smaller, s *small) bool {
-	kinds := faults(s.s)
-	for _, kind := range faults(smaller.s) {
-		i := slices.Index(kinds, kind)
-		if i < 0 {
-			return false
-		}
-		kinds = slices.Delete(kinds, i, i+1)
-	}
-	all := settings(s.text)
-	for path, value := range settings(smaller.text) {
-		if all[path] != value {
-			return false
-		}
-	}
-	return true
-}
-
-func faults(s *scenario.Scenario) []string {
-	var kinds []string
-	for _, p := range s.Nemesis.Faults(s.Workload.Duration) {
-		kinds = append(kinds, p.What.Fault.Kind())
-	}
-	return kinds
-}
-
-// settings returns the values of the options of the system that differ from the usual ones.
-func settings(text []byte) map[string]string {
-	all := make(map[string]string)
-	var doc struct {
-		Cluster struct{ Options map[string]any }
-	}
-	if yaml.Unmarshal(text, &doc) == nil {
-		for name, value := range doc.Cluster.Options {
-			all[name] = fmt.Sprint(value)
-		}
-	}
-	return all
 }

@@ -9,17 +9,16 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strconv"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"schism/checker"
 	"schism/cluster"
-	"schism/nemesis"
 	"schism/run"
 	"schism/scenario"
 )
@@ -57,14 +56,21 @@ type hunt struct {
 	began time.Time
 	spent time.Duration // before this start
 
+	jobs      *semaphore.Weighted // each run holds one
+	examiner  atomic.Bool         // a worker examines findings, or waits for the jobs to do so
+	examining atomic.Bool         // it has these jobs
+	ahead     atomic.Int64        // how much longer the hunt has searched than examined, as a time.Duration
+	playing   sync.Map            // when each run that goes on began, by its directory
+
 	mu       sync.Mutex // guards the rest
 	state    *State
 	running  map[int]bool // by the number of the run
-	failures int          // runs in a row without a verdict
+	doing    string       // what the examiner does
+	failures int          // runs of the search in a row without a verdict
 }
 
-// player runs a scenario once, up to its first certain anomaly, in a directory that it creates, and
-// on a cluster that it has for itself if on is nil.
+// player runs a scenario once, in a directory that it creates. on is nil if the run repeats a
+// finding. It then has a cluster for itself.
 type player func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error)
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
@@ -76,72 +82,92 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 	if err != nil {
 		return err
 	}
-	play := func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
-		o := o.Run
-		o.Out, o.StopOnAnomaly = dir, true
-		if on != nil {
-			o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
-		}
-		outcome, err := run.Run(ctx, s, o)
-		if err != nil {
-			return nil, err
-		}
-		return outcome.Result, nil
+	h := &hunt{space: s, o: o}
+	h.play = h.playWhole
+	return h.run(ctx, state)
+}
+
+// playWhole is the player of real runs. Repetitions run as `schism run` would run their file. A run
+// of the search stops at its first anomaly, unless that may be a known one, which would hide others.
+func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+	o := h.o.Run
+	o.Out = dir
+	if on != nil {
+		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
+		h.locked(func() { o.StopOnAnomaly = len(h.state.Findings)+len(h.state.Ignore) == 0 })
 	}
-	return (&hunt{space: s, o: o, play: play}).run(ctx, state)
+	outcome, err := run.Run(ctx, s, o)
+	if err != nil {
+		return nil, err
+	}
+	return outcome.Result, nil
 }
 
 func (h *hunt) run(ctx context.Context, state *State) error {
-	if err := os.MkdirAll(h.path("runs"), 0o755); err != nil {
+	if err := h.load(ctx, state); err != nil {
 		return err
-	}
-	h.state, h.began, h.spent, h.running = state, time.Now(), state.Spent, make(map[int]bool)
-	if state.Format = format; state.Verdicts == nil {
-		state.Verdicts = make(map[string]int)
 	}
 	ctx, stop := context.WithTimeout(ctx, state.For-state.Spent)
 	defer stop()
-	for ctx.Err() == nil {
-		if err := h.search(ctx); err != nil {
-			return err
-		}
-		if h.o.StopOnAnomaly && len(state.Findings) > 0 {
-			break
-		}
-		for f := h.next(); f != nil && ctx.Err() == nil; f = h.next() {
-			if err := h.examine(ctx, f); err != nil {
-				return err
-			}
-		}
-	}
-	h.update(func() {})
-	return nil
-}
-
-// search draws and runs scenarios, several at a time, until a run finds an anomaly or ctx ends.
-func (h *hunt) search(ctx context.Context) error {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
+	defer h.update(func() {})
 	workers, ctx := errgroup.WithContext(ctx)
+	workers.Go(func() error {
+		h.sayProgress(ctx)
+		return nil
+	})
 	for range h.o.Jobs {
 		workers.Go(func() error {
-			for ctx.Err() == nil && h.next() == nil {
-				if err := h.runGroup(ctx); err != nil {
-					return err
-				}
-			}
-			stop() // the finding is worth more than the other runs
-			return nil
+			defer stop()
+			return h.work(ctx)
 		})
 	}
 	return workers.Wait()
 }
 
-// runGroup runs the scenarios of one group, until one of them finds something. They use one cluster
-// in turn, as long as no fault can have left something behind in it.
-func (h *hunt) runGroup(ctx context.Context) (err error) {
+// work searches, or examines findings if no other worker does so.
+func (h *hunt) work(ctx context.Context) (err error) {
+	wanted := func() bool { return !h.examining.Load() && h.next() != nil }
+	for ctx.Err() == nil && err == nil {
+		switch found := h.next() != nil; {
+		case found && h.o.StopOnAnomaly:
+			return nil
+		case found && h.examiner.CompareAndSwap(false, true):
+			err = h.with(ctx, h.width(), func() error { return h.examineAll(ctx) })
+			h.examiner.Store(false)
+		default:
+			err = h.with(ctx, 1, func() error { return h.runGroup(ctx, wanted) })
+		}
+	}
+	return err
+}
+
+// width is how many jobs examine findings. The others go on searching. A single job does both in
+// turn: see catchUp.
+func (h *hunt) width() int { return max(1, h.o.Jobs/2) }
+
+// with calls do as soon as enough jobs are free, unless ctx ends first.
+func (h *hunt) with(ctx context.Context, jobs int, do func() error) error {
+	if h.jobs.Acquire(ctx, int64(jobs)) != nil {
+		return nil
+	}
+	defer h.jobs.Release(int64(jobs))
+	return do()
+}
+
+// catchUp lets a single job search until that has had more time than the repetitions.
+func (h *hunt) catchUp(ctx context.Context) (err error) {
+	done := func() bool { return h.ahead.Load() >= 0 }
+	for h.o.Jobs == 1 && !done() && ctx.Err() == nil && err == nil {
+		err = h.runGroup(ctx, done)
+	}
+	return err
+}
+
+// runGroup runs the scenarios of one group, until one of them finds something, or the job is wanted
+// elsewhere. They use one cluster in turn, as long as no fault can have left something behind in it.
+func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 	first := h.begin()
-	on := &reuse{dir: h.path(fmt.Sprintf("cluster-%d", first)), instead: h.o.Run.Start}
+	on := &reuse{dir: h.path(fmt.Sprintf("%s%d", clusters, first)), instead: h.o.Run.Start}
 	end := func() {
 		if err := on.end(context.WithoutCancel(ctx)); err != nil {
 			h.o.Say("! a cluster could not be removed: %v; `schism clean` tries again", err)
@@ -151,32 +177,70 @@ func (h *hunt) runGroup(ctx context.Context) (err error) {
 		end()
 		err = errors.Join(err, h.over(first))
 	}()
-	for n := first; n < first+groupSize && ctx.Err() == nil && h.next() == nil; n++ {
-		s, err := h.draw(h.state.Seed, n)
+	for n := first; n < first+groupSize && ctx.Err() == nil && (n == first || !wanted()); n++ {
+		s, err := h.choose(n)
 		if err != nil {
 			return err
+		} else if s == nil {
+			continue
 		}
 		if s.Nemesis.OnDisk() { // the disks of the old cluster cannot fail
 			end()
 		}
-		earlier := on.runs
-		result, err := h.once(ctx, s, h.runDir(n), on)
-		if err != nil {
-			return err
-		}
-		if ctx.Err() != nil && !troubled(result) || result == nil && s.Nemesis.OnDisk() && h.diskless.Load() {
-			return os.RemoveAll(h.runDir(n)) // the end of the hunt has cut it short, or it cannot run at all
-		}
-		h.judged(n, earlier, result)
 		// After any other verdict, a fault may have stayed behind.
-		if result == nil || result.Verdict != checker.Valid && result.Verdict != checker.Vacuous {
-			break
+		if r, err := h.search(ctx, n, s, on); r == nil || r.Verdict != checker.Valid && r.Verdict != checker.Vacuous {
+			return err
 		}
 		if lingers(s) {
 			end()
 		}
 	}
 	return nil
+}
+
+// clusters begins the names of the folders of clusters that several runs use.
+const clusters = "cluster-"
+
+// search plays a run of the search and records it. The result is nil if there is no verdict. If
+// that happens again and again, it is an error.
+func (h *hunt) search(ctx context.Context, n int, s *scenario.Scenario, on *reuse) (*checker.Result, error) {
+	const mostFailures = 5
+	earlier, began := on.runs, time.Now()
+	r, err := h.once(ctx, s, h.runDir(n), on)
+	h.ahead.Add(int64(time.Since(began)))
+	if ctx.Err() != nil && !troubled(r) {
+		h.update(func() { h.state.Cut = n })
+		return nil, nil
+	}
+	if errors.Is(err, cluster.ErrNoVolume) && len(h.kinds) > 0 {
+		if !h.diskless.Swap(true) {
+			h.o.Say("the hunt goes on without faults of disks, because a node has no volume in the compose file")
+		}
+		return nil, os.RemoveAll(h.runDir(n))
+	}
+	failures := 0
+	h.locked(func() {
+		if err != nil {
+			failures = h.failures + 1
+		} else {
+			h.learn(s, r)
+		}
+		h.failures = failures
+	})
+	if failures >= mostFailures {
+		return nil, fmt.Errorf("%d runs in a row had no verdict; the last one: %w", mostFailures, err)
+	} else if err != nil {
+		h.o.Say("! run %d has no verdict: %v", n, err)
+	}
+	h.judged(n, earlier, r)
+	return r, nil
+}
+
+// once plays a scenario.
+func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+	h.playing.Store(dir, time.Now())
+	defer h.playing.Delete(dir)
+	return h.play(ctx, s, dir, on)
 }
 
 // troubled reports whether a run has seen something that an interrupt does not explain.
@@ -207,79 +271,13 @@ func (h *hunt) over(first int) error {
 	return h.tidy()
 }
 
-func (h *hunt) runDir(n int) string { return filepath.Join(h.o.Dir, "runs", strconv.Itoa(n)) }
+func (h *hunt) path(name string) string { return filepath.Join(h.o.Dir, name) }
+func (h *hunt) runDir(n int) string     { return filepath.Join(h.o.Dir, "runs", strconv.Itoa(n)) }
 
-// once runs a scenario. It returns nil if there is no verdict, and an error if that is so again and
-// again.
-func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
-	const most = 5
-	result, err := h.play(ctx, s, dir, on)
+func (h *hunt) locked(do func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	switch {
-	case err == nil:
-		h.failures = 0
-		return result, nil
-	case ctx.Err() != nil:
-		return nil, nil
-	case errors.Is(err, cluster.ErrNoVolume) && on != nil && len(h.kinds) > 0:
-		if !h.diskless.Swap(true) {
-			h.o.Say("the hunt goes on without faults of disks, because a node has no volume in the compose file")
-		}
-		return nil, nil
-	}
-	if h.failures++; h.failures == most {
-		return nil, fmt.Errorf("%d runs in a row had no verdict; the last one: %w", most, err)
-	}
-	h.o.Say("! a run has no verdict: %v", err)
-	return nil, nil
-}
-
-// judged records the result of a run of the search, and how many runs had used its cluster before.
-func (h *hunt) judged(n, earlier int, r *checker.Result) {
-	h.update(func() {
-		if r == nil {
-			h.state.Verdicts["without a verdict"]++
-			h.state.Undecided = append(h.state.Undecided, n)
-			return
-		}
-		h.state.Verdicts[r.Verdict.String()]++
-		for _, w := range r.Worth {
-			if _, proof, found := strings.Cut(w.Seen, nemesis.Bypassed+": "); found && h.state.Bypassed == "" {
-				proof, _, _ = strings.Cut(proof, ". ")
-				h.state.Bypassed = fmt.Sprintf("run %d: %s", n, proof)
-				h.o.Say("! %s", h.state.Doubt())
-			}
-		}
-		if r.Verdict == checker.Unknown {
-			h.state.Undecided = append(h.state.Undecided, n)
-			h.o.Say("run %d is undecided: %s", n, message(r))
-		}
-		if r.Verdict != checker.Invalid {
-			return
-		}
-		f := &Finding{Anomalies: names(r), Message: message(r), Runs: []int{n},
-			After: h.spent + time.Since(h.began)}
-		for before := n - earlier; before < n; before++ {
-			f.Earlier = append(f.Earlier, before)
-		}
-		f.Name = h.freeName(f.Anomalies[0])
-		sameName := func(other *Finding) bool { return other.Anomalies[0] == f.Anomalies[0] }
-		if !slices.ContainsFunc(h.state.Findings, sameName) {
-			h.o.Say("run %d: %s", n, f.Message)
-		}
-		h.state.Findings = append(h.state.Findings, f)
-	})
-}
-
-// freeName returns a name for a finding: that of its anomaly, with a number.
-func (h *hunt) freeName(anomaly string) string {
-	for i := 1; ; i++ {
-		name := fmt.Sprintf("%s-%d", anomaly, i)
-		if !slices.ContainsFunc(h.state.Findings, func(f *Finding) bool { return f.Name == name }) {
-			return name
-		}
-	}
+	do()
 }
 
 // update changes the state, saves it and shows it.
@@ -294,29 +292,4 @@ func (h *hunt) update(change func()) {
 	if h.o.Show != nil {
 		h.o.Show(*h.state)
 	}
-}
-
-// names returns the names of the anomalies, each once, the worst first. A check may also fail
-// without one.
-func names(r *checker.Result) []string {
-	var names []string
-	for _, a := range r.Anomalies {
-		if !slices.Contains(names, a.Name) {
-			names = append(names, a.Name)
-		}
-	}
-	for _, c := range r.Checks {
-		if len(r.Anomalies) == 0 && c.Verdict == checker.Invalid {
-			names = append(names, c.Name)
-		}
-	}
-	return names
-}
-
-// message describes the worst anomaly.
-func message(r *checker.Result) string {
-	if len(r.Anomalies) > 0 {
-		return r.Anomalies[0].Message
-	}
-	return strings.Join(r.Why, "; ")
 }

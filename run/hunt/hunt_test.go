@@ -2,8 +2,10 @@ package hunt
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,6 +13,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"gopkg.in/yaml.v3"
 
 	"schism/checker"
 	"schism/cluster"
@@ -56,63 +60,143 @@ func surveyed(t *testing.T, text string, set ...string) *space {
 	return s
 }
 
-// play is a system whose bug needs a kill inside a partition, and a snapshot after each entry. The
-// faults after such a kill do not strike.
-func play(_ context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
-	text, err := s.Encode()
-	if err != nil {
-		return nil, err
-	}
-	run, err := history.MakeRunDir(dir)
-	if err != nil {
-		return nil, err
-	}
-	rec, err := history.Create(run.History(), history.Header{Nodes: s.Nodes()})
-	if err != nil {
-		return nil, err
-	}
-	result := &checker.Result{Verdict: checker.Valid}
-	faulty := bytes.Contains(text, []byte("snapshot-entries: 1\n"))
-	around := make(map[int]string) // by entry: the outer fault
-	for i, p := range s.Nemesis.Faults(s.Workload.Duration) {
-		kind := p.What.Fault.Kind()
-		if p.Depth == 0 {
-			around[p.Entry] = kind
-		}
-		if _, err := rec.Record(history.Event{Process: history.Nemesis, Kind: history.Invoke, F: kind,
-			Value: history.Encode(history.Fault{ID: i + 1, Phase: history.FaultStart, Step: p.Place()})}); err != nil {
+// bug returns the anomaly that a fault causes inside another one, or "". around is empty if there is
+// no other one.
+type bug func(s *scenario.Scenario, kind, around string) string
+
+// buggy returns a system with bugs. The faults after the first anomaly do not strike.
+func buggy(bugs ...bug) player {
+	return func(_ context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+		run, err := history.MakeRunDir(dir)
+		if err != nil {
 			return nil, err
 		}
-		if faulty && kind == "kill" && p.Depth > 0 && around[p.Entry] == "partition" {
-			result = &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "lost-write",
-				Message: "A write is lost."}}}
-			break
+		rec, err := history.Create(run.History(), history.Header{Nodes: s.Nodes()})
+		if err != nil {
+			return nil, err
 		}
+		r := &checker.Result{Verdict: checker.Valid}
+		around := make(map[int]string) // by entry: the outer fault
+		for i, p := range s.Nemesis.Faults(s.Workload.Duration) {
+			kind := p.What.Fault.Kind()
+			if _, err := rec.Record(history.Event{Process: history.Nemesis, Kind: history.Invoke, F: kind,
+				Value: history.Encode(history.Fault{ID: i + 1, Phase: history.FaultStart, Step: p.Place()})}); err != nil {
+				return nil, err
+			}
+			if p.Depth == 0 {
+				around[p.Entry] = ""
+			}
+			for _, bug := range bugs {
+				if name := bug(s, kind, around[p.Entry]); name != "" {
+					r.Verdict = checker.Invalid
+					r.Anomalies = append(r.Anomalies, checker.Anomaly{Name: name, Message: "There is a " + name + "."})
+				}
+			}
+			if around[p.Entry] = cmp.Or(around[p.Entry], kind); r.Verdict == checker.Invalid {
+				break
+			}
+		}
+		text, errText := s.Encode()
+		result, errResult := r.Encode()
+		return r, errors.Join(errText, errResult, rec.Close(), os.WriteFile(run.Scenario(), text, 0o644),
+			os.WriteFile(run.Result(), result, 0o644))
 	}
-	return result, errors.Join(rec.Close(), os.WriteFile(run.Scenario(), text, 0o644))
 }
 
-func TestHunt_FindsAndShrinks(t *testing.T) {
+// play is a system whose bug needs a kill inside a partition, and a snapshot after each entry.
+var play = buggy(func(s *scenario.Scenario, kind, around string) string {
+	if kind != "kill" || around != "partition" {
+		return ""
+	}
+	if options, _ := yaml.Marshal(s.Cluster.Options); !bytes.Contains(options, []byte("snapshot-entries: 1\n")) {
+		return ""
+	}
+	return "lost-write"
+})
+
+// until goes on with a hunt until its state meets a condition.
+func until(t *testing.T, h *hunt, state *State, done func(State) bool) {
+	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	examined := func(f *Finding) bool { return f.Examined }
-	o := Options{Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30, Say: t.Logf, Show: func(s State) {
-		if slices.ContainsFunc(s.Findings, examined) {
+	h.o.Show = func(s State) {
+		if ctx.Err() == nil && done(s) {
 			stop()
 		}
-	}}
-	state := &State{For: 10 * time.Minute, Seed: 1}
-	if err := (&hunt{space: few(t), o: o, play: play}).run(ctx, state); err != nil {
+	}
+	if err := h.run(ctx, state); err != nil {
 		t.Fatal(err)
+	} else if ctx.Err() == nil {
+		t.Fatalf("after %v, the hunt has only %s, and the findings %v", state.Spent, state.Counts(), described(state))
 	}
-	if i := slices.IndexFunc(state.Findings, examined); i < 0 {
-		t.Fatalf("the hunt found nothing in %v and %d runs", state.Spent, state.Runs)
+}
+
+func described(s *State) (all []string) {
+	for _, f := range s.Findings {
+		all = append(all, fmt.Sprint(f.Name, f.Anomalies, f.Needs))
 	}
-	f := state.Findings[slices.IndexFunc(state.Findings, examined)]
-	if f.Name != "lost-write-1" || f.Failed != lastCheck || f.Of != lastCheck || f.Control == "" {
-		t.Errorf("the finding is %+v", f)
+	slices.Sort(all)
+	return all
+}
+
+// lasting lets the runs of a system take virtual time.
+func lasting(d time.Duration, play player) player {
+	return func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+		time.Sleep(d)
+		return play(ctx, s, dir, on)
 	}
-	text, err := os.ReadFile(o.Dir + "/lost-write-1.yaml")
+}
+
+func options(t *testing.T, jobs int) Options {
+	return Options{Dir: t.TempDir(), Jobs: jobs, MaxDisk: 1 << 30, Say: t.Logf}
+}
+
+// A hunt finds a bug and shrinks its scenario. After an interrupt, it goes on with what it knows.
+func TestHunt_FindsAndShrinks(t *testing.T) {
+	in := few(t)
+	synctest.Test(t, func(t *testing.T) {
+		o, play := options(t, 2), lasting(time.Second, play)
+		slowSearch := func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+			if on != nil {
+				time.Sleep(10 * time.Second)
+			}
+			return play(ctx, s, dir, on)
+		}
+		until(t, &hunt{space: in, o: o, play: slowSearch}, &State{For: time.Hour, Seed: 1}, func(s State) bool {
+			return len(s.Findings) > 0 && len(s.Findings[0].Rejected) > 0
+		})
+		state, err := LoadState(o.Dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := state.Findings[0]
+		if f.Examined || state.Spent == 0 || !strings.Contains(f.Often(), "3 of 3 runs") {
+			t.Fatalf("after the interrupt, the finding is %+v: %s", f, f.Often())
+		}
+		o.Say = func(format string, args ...any) {
+			if t.Logf(format, args...); strings.Contains(format, "comes back") {
+				t.Error("the hunt has counted again")
+			}
+		}
+		until(t, &hunt{space: in, o: o, play: slowSearch}, state, func(State) bool {
+			if len(f.Rejected) > 1 && f.Rejected[0] == f.Rejected[1] {
+				t.Errorf("the hunt has tried %+v again", f.Rejected[0])
+			}
+			return f.Examined
+		})
+		if f.Name != "lost-write-1" || f.Failed != lastCheck || f.Of != lastCheck || f.Control == "" {
+			t.Errorf("the finding is %+v", f)
+		}
+		checkSmallest(t, o.Dir)
+		again, err := LoadState(o.Dir)
+		if err != nil || again.Runs != state.Runs || len(again.Findings) != len(state.Findings) {
+			t.Errorf("the saved state is %+v, %v", again, err)
+		}
+	})
+}
+
+func checkSmallest(t *testing.T, dir string) {
+	text, err := os.ReadFile(dir + "/lost-write-1.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,75 +205,23 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if n := len(small.Nemesis.Faults(time.Minute)); n != 2 {
-		t.Errorf("the smallest scenario has %d faults, want 2", n)
+	if n := len(faults(small)); n != 2 || !bytes.Contains(text, []byte("10 of 10 runs of this file found lost-write")) {
+		t.Errorf("the smallest scenario has %d faults, want 2, and a count of its runs", n)
 	}
-	if small.Cluster.Nodes != 3 || small.Workload.Keys != 1 || small.Workload.Clients != 3 {
-		t.Errorf("%d nodes, %d keys, %d clients, want 3, 1 and 3", small.Cluster.Nodes, small.Workload.Keys,
-			small.Workload.Clients)
+	if w := small.Workload; small.Cluster.Nodes != 3 || w.Keys != 1 || w.Clients != 3 || w.Rate != 50 ||
+		w.Duration > 3*time.Minute {
+		t.Errorf("%d nodes and %+v, want 3 nodes, 1 key, 3 clients, 50/s, and a short time", small.Cluster.Nodes, w)
 	}
-	control, err := scenario.Load(o.Dir + "/lost-write-1-control.yaml")
+	control, err := scenario.Load(dir + "/lost-write-1-control.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r, err := play(ctx, control, t.TempDir(), nil); err != nil || r.Verdict != checker.Valid {
+	if r, err := play(t.Context(), control, t.TempDir(), nil); err != nil || r.Verdict != checker.Valid {
 		t.Errorf("the control is %v, %v", r.Verdict, err)
 	}
-	page, err := os.ReadFile(o.Dir + "/index.html")
-	if err != nil || !strings.Contains(string(page), "A write is lost.") {
+	page, err := os.ReadFile(dir + "/index.html")
+	if err != nil || !strings.Contains(string(page), "There is a lost-write.") {
 		t.Errorf("the page does not show the finding: %v", err)
-	}
-	again, err := LoadState(o.Dir)
-	if err != nil || again.Runs != state.Runs || len(again.Findings) != len(state.Findings) {
-		t.Errorf("the saved state is %+v, %v", again, err)
-	}
-}
-
-// After an interrupt, a hunt goes on with what it knows.
-func TestHunt_Resumes(t *testing.T) {
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	o := Options{Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30, Say: t.Logf, Show: func(s State) {
-		if len(s.Findings) > 0 && len(s.Findings[0].Rejected) > 0 {
-			stop()
-		}
-	}}
-	h := &hunt{space: few(t), o: o, play: play}
-	if err := h.run(ctx, &State{For: 10 * time.Minute, Seed: 1}); err != nil {
-		t.Fatal(err)
-	}
-	state, err := LoadState(o.Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(state.Findings) == 0 || state.Findings[0].Examined || state.Spent == 0 {
-		t.Fatalf("the state after the interrupt is %+v", state)
-	}
-	ctx, stop = context.WithCancel(t.Context())
-	defer stop()
-	first, runs := state.Findings[0], state.Runs
-	if often := first.Often(); !strings.Contains(often, "5 of 5 runs") {
-		t.Errorf("after the interrupt, the finding says: %s", often)
-	}
-	rejected := first.Rejected[0]
-	o.Show = func(State) {
-		if len(first.Rejected) > 1 && first.Rejected[0] == first.Rejected[1] {
-			t.Errorf("the hunt has tried %+v again", rejected)
-		}
-		if first.Examined {
-			stop()
-		}
-	}
-	o.Say = func(format string, args ...any) {
-		if strings.Contains(format, "comes back") {
-			t.Errorf("the hunt has counted again: "+format, args...)
-		}
-	}
-	if err := (&hunt{space: few(t), o: o, play: play}).run(ctx, state); err != nil {
-		t.Fatal(err)
-	}
-	if first.Failed != lastCheck || state.Runs != runs {
-		t.Errorf("after %d more runs the finding is %+v", state.Runs-runs, first)
 	}
 }
 
@@ -203,7 +235,7 @@ func TestHunt_NoVolume(t *testing.T) {
 			refused++
 			return nil, cluster.ErrNoVolume
 		}
-		if valid++; valid == 40 {
+		if valid++; valid == 16 {
 			stop()
 		}
 		return &checker.Result{Verdict: checker.Valid}, nil
@@ -237,7 +269,7 @@ workload: {name: register, clients: 3, keys: 1, rate: 20/s, watchers: false, mix
 		o := Options{Run: run.Options{Start: memory.Start, Binary: "unused"}, Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30,
 			Say: t.Logf}
 		o.Show = func(s State) {
-			if slices.ContainsFunc(s.Findings, func(f *Finding) bool { return f.Examined }) {
+			if len(s.Findings) > 0 && s.Findings[0].Examined {
 				stop()
 			}
 		}

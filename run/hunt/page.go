@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -24,10 +25,10 @@ func (h *hunt) writePage() error {
 	page := report.Hunt{Title: h.name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
 		Doubt: h.state.Doubt(), Undecided: h.reports("run", h.state.Undecided)}
 	for _, f := range h.state.Findings {
-		text, _ := os.ReadFile(h.file(f)) // there is none before it has shrunk
+		text, _ := os.ReadFile(h.file(f)) // the hunt has said so if there is none
 		control, _ := os.ReadFile(h.controlFile(f))
-		row := report.HuntFinding{Anomaly: f.Anomalies[0], Message: f.Message, Often: f.Often(), Text: string(text),
-			Control: string(control)}
+		row := report.HuntFinding{Anomaly: f.Anomalies[0], Message: f.Message, Others: f.Messages()[1:], Often: f.Often(),
+			Text: string(text), Control: string(control)}
 		if dir := history.RunDir(h.path(f.Name)); exists(dir.Report()) {
 			row.Reports = append(row.Reports, report.HuntReport{Name: "the smallest scenario", Page: f.Name + "/report.html"})
 		}
@@ -38,7 +39,7 @@ func (h *hunt) writePage() error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(h.path("index.html"), html, 0o644)
+	return replace(h.path("index.html"), html)
 }
 
 // reports returns links to the first of these runs that still have a report.
@@ -57,22 +58,32 @@ func exists(path string) bool {
 	return err == nil
 }
 
+// Messages describes each anomaly of the finding.
+func (f *Finding) Messages() []string {
+	all := []string{f.Message}
+	for _, name := range f.Anomalies[1:] {
+		all = append(all, cmp.Or(f.Others[name], "Also found: "+name+"."))
+	}
+	return all
+}
+
 // Often says how often the anomaly comes back.
 func (f *Finding) Often() string {
-	switch {
-	case !f.Examined && f.Failed > 0:
-		return fmt.Sprintf("It came back in %d of %d runs. The hunt has not finished the smallest scenario and its control.",
-			f.Failed, f.Of)
+	switch cameBack := f.Failed > 0 || f.Share > 0; {
+	case !f.Examined && cameBack:
+		return fmt.Sprintf("%d of %d runs of its scenario find it. The hunt has not finished the smallest scenario "+
+			"and its control.", f.Failed, f.Of)
 	case !f.Examined:
-		return fmt.Sprintf("Found after %v, and not examined yet.%s", f.After.Round(time.Second), f.earlier())
-	case f.Failed == 0:
+		return fmt.Sprintf("Found after %v, and not repeated yet.%s", f.After.Round(time.Second), f.earlier())
+	case !cameBack && len(f.Runs) > 1:
+		return fmt.Sprintf("Seen in %s, but %d runs of its scenario did not find it.%s", showRuns(f.Runs), f.Of,
+			f.earlier())
+	case !cameBack:
 		return fmt.Sprintf("Seen once: %d more runs of the same scenario did not find it.%s", f.Of, f.earlier())
+	case f.Control == "":
+		return fmt.Sprintf("%d of %d runs of the smallest scenario find it. It has no control.", f.Failed, f.Of)
 	}
-	text := fmt.Sprintf("%d of %d runs of the smallest scenario find it.", f.Failed, f.Of)
-	if f.Control != "" {
-		text += fmt.Sprintf(" All runs are valid %s.", f.Control)
-	}
-	return text
+	return fmt.Sprintf("%d of %d runs of the smallest scenario find it. It is valid %s.", f.Failed, f.Of, f.Control)
 }
 
 // earlier names the runs that may have caused the anomaly, as long as its own scenario is not known
@@ -110,9 +121,24 @@ func (s *State) Doubt() string {
 		return fmt.Sprintf("The hunt could not decide %s. Such a run may hide a bug: read its log, and those of its nodes.",
 			showRuns(s.Undecided))
 	case len(s.Findings) == 0 && s.Verdicts[checker.Valid.String()] == 0:
-		return "No run was valid, so the hunt proves nothing. Give it more time, or read its runs."
+		return "No run was valid, so the hunt proves nothing. " + s.whyNoneValid()
+	case len(s.Learned.seldomUsed()) > 0:
+		return fmt.Sprintf("Many runs with %s were vacuous, so the hunt has hardly tested that. The last vacuous one: %s.",
+			checker.ShowList(s.Learned.seldomUsed()), s.Vacuous)
 	}
 	return ""
+}
+
+func (s *State) whyNoneValid() string {
+	switch {
+	case s.Vacuous != "":
+		return "The last vacuous one: " + s.Vacuous + "."
+	case s.Verdicts[ignored] > 0:
+		return "Its runs had only ignored anomalies, which may hide others."
+	case s.Cut > 0:
+		return fmt.Sprintf("The time was up during run %d: runs/%d/schism.log shows how far it came.", s.Cut, s.Cut)
+	}
+	return "Give it more time."
 }
 
 // Counts returns how many runs had which verdict: "3 invalid, 40 valid".

@@ -3,24 +3,14 @@ package hunt
 import (
 	"bytes"
 	"context"
-	"errors"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
+	"strings"
+	"time"
 
-	"golang.org/x/sync/errgroup"
 	"gopkg.in/yaml.v3"
 
-	"schism/checker"
 	"schism/scenario"
-)
-
-// How often a scenario runs.
-const (
-	confirm   = 5  // after an anomaly, to see whether it comes back
-	lastCheck = 10 // of the smallest scenario
 )
 
 // small is a scenario while it shrinks.
@@ -29,97 +19,52 @@ type small struct {
 	text []byte
 }
 
-// compact reads a scenario and writes it in its shortest form, without names that no step uses.
+// doc returns the fields of the scenario, to be changed.
+func (s *small) doc() *yaml.Node {
+	var doc yaml.Node
+	_ = yaml.Unmarshal(s.text, &doc) // the scenario was read from this text
+	return doc.Content[0]
+}
+
+// compact reads a scenario and writes it in its shortest form.
 func compact(text []byte) (*small, error) {
 	s, err := scenario.Parse("", text)
 	if err != nil {
 		return nil, err
 	}
-	if text, err = s.Brief(); err != nil {
+	return brief(s)
+}
+
+// brief writes a scenario in its shortest form, without names that no step uses.
+func brief(s *scenario.Scenario) (*small, error) {
+	text, err := s.Brief()
+	if err != nil {
 		return nil, err
 	}
-	var doc yaml.Node
-	if err := yaml.Unmarshal(text, &doc); err != nil {
-		return nil, err
-	}
-	drop(doc.Content[0], "description")
-	for _, list := range lists(doc.Content[0]) {
-		for _, step := range list.Content {
-			if name := field(step, "name"); name != nil && !bytes.Contains(text, []byte("nodes of "+name.Value)) &&
-				!bytes.Contains(text, []byte("end: "+name.Value)) {
-				drop(step, "name")
-			}
+	doc := (&small{s, text}).doc()
+	drop(doc, "description")
+	for _, step := range steps(doc) {
+		if name := field(step, "name"); name != nil && !bytes.Contains(text, []byte("nodes of "+name.Value)) &&
+			!bytes.Contains(text, []byte("end: "+name.Value)) {
+			drop(step, "name")
 		}
 	}
-	text, err = scenario.Layout(&doc)
+	text, err = scenario.Layout(&yaml.Node{Kind: yaml.DocumentNode, Content: []*yaml.Node{doc}})
 	return &small{s, text}, err
 }
 
-// tally counts the runs of one scenario.
-type tally struct{ found, valid, runs int }
-
-// share is the part of the runs that found the anomaly.
-func (t tally) share() float64 { return float64(t.found) / float64(t.runs) }
-
-// open reports whether more runs can decide if enough of them find the anomaly.
-func (t tally) open(enough, times int) bool {
-	return t.runs < times && (enough == every || t.found < enough && t.found+times-t.runs >= enough)
-}
-
-// every, in place of a number of runs that is enough, lets all of them take place.
-const every = 0
-
-// repeat runs a scenario until it is clear whether enough of the runs find an anomaly of the
-// finding. The last run that found it becomes the one of the finding.
-func (h *hunt) repeat(ctx context.Context, s *scenario.Scenario, f *Finding, enough, times int) (t tally, err error) {
-	for t.open(enough, times) && ctx.Err() == nil {
-		results := make([]*checker.Result, min(h.o.Jobs, times-t.runs))
-		var together errgroup.Group
-		for i := range results {
-			together.Go(func() (err error) {
-				results[i], err = h.once(ctx, s, h.trialDir(i), nil)
-				return err
-			})
-		}
-		if err := together.Wait(); err != nil {
-			return t, err
-		}
-		for i, r := range results {
-			if r == nil {
-				continue
-			}
-			t.runs++
-			same := func(name string) bool { return slices.Contains(f.Anomalies, name) }
-			if r.Verdict == checker.Invalid && slices.ContainsFunc(names(r), same) {
-				t.found++
-				err = h.keep(h.trialDir(i), f)
-				if names(r)[0] == f.Anomalies[0] { // the finding has this name
-					f.Message = message(r)
-				}
-			} else if r.Verdict == checker.Valid {
-				t.valid++
-			}
-		}
-		if err := errors.Join(err, os.RemoveAll(h.path(trials))); err != nil {
-			return t, err
-		}
-		h.update(func() {}) // the time has changed
+// fit lowers the duration of a run that ends with its faults to what they can take.
+func (h *hunt) fit(s *scenario.Scenario) {
+	const slack, unit = 30 * time.Second, 10 * time.Second // to strike and to prove them on a busy machine
+	if s.Workload.Stop != scenario.StopAfterFaults {
+		return
 	}
-	return t, nil
-}
-
-// trials is the folder of the repetitions that go on. It is removed after them.
-const trials = "trials"
-
-// trialDir is the directory of one of the runs that go on at the same time.
-func (h *hunt) trialDir(i int) string { return filepath.Join(h.o.Dir, trials, strconv.Itoa(i)) }
-
-// keep makes a run the one whose report the finding has.
-func (h *hunt) keep(dir string, f *Finding) error {
-	if err := os.RemoveAll(h.path(f.Name)); err != nil {
-		return err
+	var longest time.Duration
+	for _, e := range s.Nemesis {
+		longest = max(longest, e.At+e.Length())
 	}
-	return os.Rename(dir, h.path(f.Name))
+	restarts := time.Duration(len(faults(s))*len(s.Nodes())) * h.state.Learned.Startup
+	s.Workload.Duration = min(s.Workload.Duration, (longest + restarts + slack).Round(unit))
 }
 
 // tries returns how many runs usually show an anomaly three times, if this share of them shows it.
@@ -132,47 +77,68 @@ type Attempt struct {
 	Steps bool   `json:"steps,omitempty"` // it changes which faults there are
 }
 
-// shrink makes the scenario of a finding smaller as long as it still finds the anomaly.
-func (h *hunt) shrink(ctx context.Context, now *small, f *Finding) (*small, error) {
-	for shrunk := false; ctx.Err() == nil; {
-		next, err := h.smaller(ctx, now, f)
-		if err != nil || ctx.Err() != nil || next == nil && !shrunk {
-			return now, err
-		}
-		if shrunk = next != nil; !shrunk { // a step that was needed before may not be needed now
-			h.update(func() { f.Rejected = slices.DeleteFunc(f.Rejected, func(a Attempt) bool { return a.Steps }) })
-			continue
-		}
-		h.o.Say("  smaller: %s", next.What)
-		if now, err = compact(next.text); err != nil {
-			return nil, err
-		}
-		if err := h.write(f, now, tally{}); err != nil {
-			return now, err
-		}
-	}
-	return now, nil
+// includes reports whether an attempt makes all changes of another one.
+func (a Attempt) includes(other Attempt) bool {
+	parts := func(a Attempt) []string { return strings.Split(strings.TrimPrefix(a.What, atOnce), "; ") }
+	return a == other || a.Nth == other.Nth && strings.HasPrefix(a.What, atOnce) && subset(parts(other), parts(a))
 }
 
-// smaller returns the first change after which the anomaly still comes back, or nil. A single run
-// is not enough: the anomaly would become rarer with each lucky step.
+// shrink makes the faults or the settings of a finding smaller, as long as its scenario still finds
+// the anomaly. Then the hunt knows which of them the finding needs.
+func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
+	for {
+		next, err := h.smaller(ctx, f, now)
+		if err != nil {
+			return err
+		} else if next == nil {
+			break
+		}
+		now = next
+	}
+	h.update(func() {
+		has := h.traits(now)
+		if known := h.state.cause(f.Anomalies[0], has); known != nil && known != f && known.Stage > shrinkingFaults {
+			h.merge(f, known)
+			return
+		}
+		if f.Needs = has; f.Stage == shrinkingFaults {
+			f.Needs = faultTraits(now)
+		}
+		f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
+	})
+	return nil
+}
+
+// smaller adopts the first change after which the anomaly still comes back, and returns the scenario
+// after it; or nil. A single run is not enough: the anomaly would become rarer with each lucky step.
 //
 // Settings of the user stay. Without `fsync: always`, a system loses writes for another reason.
-func (h *hunt) smaller(ctx context.Context, now *small, f *Finding) (*change, error) {
-	times := max(tries(f.share()), min(h.o.Jobs, lastCheck))
-	enough := max(2, int(math.Round(0.7*f.share()*float64(times))))
-	for c := range changes(now, h.chooses) {
-		if slices.Contains(f.Rejected, c.Attempt) {
+func (h *hunt) smaller(ctx context.Context, f *Finding, now *small) (*small, error) {
+	times := tries(f.Share)
+	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
+	candidates := changes(now, h.chooses)
+	if f.Stage == shrinkingFaults {
+		candidates = apply(now, fewerFaults)
+	}
+	for c := range candidates {
+		if slices.ContainsFunc(f.Rejected, c.includes) {
 			continue
 		}
-		t, err := h.repeat(ctx, c.s, f, enough, times)
-		if err != nil || ctx.Err() != nil {
+		h.locked(func() { h.fit(c.s) })
+		t, err := h.repeat(ctx, f, c.s, c.What, func(t tally) int { return t.missing(enough, times) })
+		if err != nil {
 			return nil, err
 		}
-		if t.found >= enough {
-			return &c, nil
+		if t.found < enough {
+			h.update(func() { f.Rejected = append(f.Rejected, c.Attempt) })
+			continue
 		}
-		h.update(func() { f.Rejected = append(f.Rejected, c.Attempt) })
+		h.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, atOnce))
+		next, err := brief(c.s)
+		if err != nil {
+			return nil, err
+		}
+		return next, h.adopt(f, next, t, func() {})
 	}
 	return nil, nil
 }

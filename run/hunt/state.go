@@ -21,6 +21,7 @@ type State struct {
 	Set     []string `json:"set,omitempty"`
 	Without []string `json:"without,omitempty"`
 	With    []string `json:"with,omitempty"`
+	Ignore  []string `json:"ignore,omitempty"` // anomalies that are no findings
 	Runtime string   `json:"runtime"`
 	Context string   `json:"context,omitempty"` // of kubectl
 	Seed    uint64   `json:"seed"`
@@ -34,47 +35,76 @@ type State struct {
 	Undecided []int `json:"undecided,omitempty"`
 	// Bypassed is the first proof that the nodes go around a fault of links; empty: there is none.
 	Bypassed string `json:"bypassed,omitempty"`
+	// Vacuous is the last vacuous run, with its reason.
+	Vacuous string `json:"vacuous,omitempty"`
+	// Cut is the last run that the end of the hunt has cut short; 0: there is none.
+	Cut int `json:"cut,omitempty"`
+	// Seen has what each run found, by its number. Learned has what the runs showed about the system.
+	// Both are for the hunt alone.
+	Seen    map[int]*sighting `json:"seen,omitempty"`
+	Learned experience        `json:"learned,omitzero"`
 }
 
 // Finding is one cause of anomalies.
 type Finding struct {
-	Name      string   `json:"name"` // "lost-write-1"
-	Anomalies []string `json:"anomalies"`
-	Message   string   `json:"message"` // of the first anomaly
-	Runs      []int    `json:"runs"`    // that found it, the first of them first
+	Name string `json:"name"` // "lost-write-1"
+	// Anomalies are all that it has caused. The first one names it, and its scenario must show that.
+	Anomalies []string          `json:"anomalies"`
+	Message   string            `json:"message"`          // of the first anomaly
+	Others    map[string]string `json:"others,omitempty"` // the messages of the others, by their names
+	Runs      []int             `json:"runs"`             // that found it; its scenario comes from the first
 	// Earlier are the runs that had used the cluster of the first one. Their faults may be a cause.
 	Earlier []int `json:"earlier,omitempty"`
 	// After is the time of the hunt at which the first of them found it.
 	After time.Duration `json:"after"`
+	// Share is the part of the repetitions of its first scenario that found it; 0: it has not come back.
+	Share float64 `json:"share,omitempty"`
+	// Stage is how many stages of its examination are over.
+	Stage int `json:"stage,omitempty"`
 	// Examined is false until the hunt has the smallest scenario, or knows that there is none.
 	Examined bool `json:"examined"`
-	// Failed of Of runs of the smallest scenario found it. Failed is 0 if it was seen only once.
-	// While it shrinks, they count the runs of the first scenario.
+	// Failed of Of runs of its scenario, as it is now, found the first anomaly.
 	Failed int `json:"failed"`
 	Of     int `json:"of"`
-	// Control is the change after which all runs are valid; empty: none is known.
+	// Needs are the kinds of faults and the settings that its scenario is known to need. Shows are the
+	// anomalies that they cause.
+	Needs []string `json:"needs,omitempty"`
+	Shows []string `json:"shows,omitempty"`
+	// Control is the change after which the scenario is valid; empty: none is known.
 	Control string `json:"control,omitempty"`
-	// Rejected are the changes after which the anomaly did not come back, while it shrinks.
+	// Rejected are the changes that were tried in vain in this stage.
 	Rejected []Attempt `json:"rejected,omitempty"`
 }
 
-// share is the part of the repetitions that found the anomaly.
-func (f *Finding) share() float64 { return float64(f.Failed) / float64(f.Of) }
+// The stages of an examination. Faults come first, because the search can avoid them.
+const (
+	shrinkingFaults = iota
+	shrinkingSettings
+	counting
+	controlling
+)
 
 // format is the version of the state file.
 const format = 1
 
-// save writes the state beside the old one and renames it, so that no interrupt can destroy it.
 func (s *State) save(dir string) error {
 	text, err := json.MarshalIndent(s, "", "  ")
-	if err != nil {
-		return err
+	if err == nil {
+		err = replace(filepath.Join(dir, stateFile), append(text, '\n'))
 	}
-	next := filepath.Join(dir, stateFile+".new")
-	if err := os.WriteFile(next, append(text, '\n'), 0o644); err != nil {
+	if err != nil {
 		return fmt.Errorf("save the state of the hunt: %w", err)
 	}
-	return os.Rename(next, filepath.Join(dir, stateFile))
+	return nil
+}
+
+// replace writes a file beside the old one and renames it, so that neither a kill nor a full disk
+// can destroy it.
+func replace(path string, text []byte) error {
+	if err := os.WriteFile(path+".new", text, 0o644); err != nil {
+		return errors.Join(err, os.RemoveAll(path+".new"))
+	}
+	return os.Rename(path+".new", path)
 }
 
 // LoadState reads the state of a hunt from its directory.

@@ -2,66 +2,96 @@ package hunt
 
 import (
 	"fmt"
+	"math"
+	"os"
 	"slices"
+	"time"
 
 	"gopkg.in/yaml.v3"
 
+	"schism/checker"
 	"schism/history"
 	"schism/nemesis"
+	"schism/run"
 	"schism/scenario"
 )
 
-// struck returns the scenario of a run without the faults that had not struck when the run ended.
-// They cannot be a cause of what it found. With byName, faults of `one` name the node that they
-// struck.
-func struck(text []byte, dir history.RunDir, byName bool) ([]byte, error) {
+// scenarioOf returns the scenario of a run, with the faults that can have caused an anomaly. If
+// that is empty, it stands for any.
+func (h *hunt) scenarioOf(n int, anomaly string) (*small, error) {
+	dir := history.RunDir(h.runDir(n))
+	text, err := os.ReadFile(dir.Scenario())
+	if err != nil {
+		return nil, err
+	}
+	var proof *checker.Anomaly
+	if r, err := run.LoadResult(dir); err == nil {
+		if i := slices.IndexFunc(r.Anomalies, func(a checker.Anomaly) bool { return a.Name == anomaly }); i >= 0 {
+			proof = &r.Anomalies[i]
+		}
+	}
+	// If a system does not say who leads, its roles often go with the names of its nodes.
+	if text, err = struck(text, dir, proof, !h.leads); err != nil {
+		return nil, err
+	}
+	return compact(text)
+}
+
+// struck returns the scenario of a run without the faults that had not struck when an anomaly was
+// proved, or else when the run ended. They cannot be a cause. With byName, faults of `one` name the
+// node that they struck.
+func struck(text []byte, dir history.RunDir, proof *checker.Anomaly, byName bool) ([]byte, error) {
 	h, err := history.Load(dir.History())
 	if err != nil {
 		return nil, err
 	}
-	places := make(map[string]history.Fault)
+	places, end := make(map[string]history.Fault), provedAt(h, proof)
 	for _, f := range h.Struck() {
-		places[f.Resolved().Step] = f.Resolved()
+		if f.Start <= end {
+			places[f.Resolved().Step] = f.Resolved()
+		}
 	}
-	var doc yaml.Node
-	if err := yaml.Unmarshal(text, &doc); err != nil {
+	var root yaml.Node
+	if err := yaml.Unmarshal(text, &root); err != nil {
 		return nil, err
 	}
-	schedule := field(doc.Content[0], "nemesis")
+	doc := root.Content[0]
+	schedule := field(doc, "nemesis")
 	if schedule == nil {
 		return text, nil
 	}
-	left := 0
+	var late []*yaml.Node
 	for i, entry := range schedule.Content {
-		number := 0
-		var visit func(steps *yaml.Node)
-		visit = func(steps *yaml.Node) {
-			steps.Content = slices.DeleteFunc(steps.Content, func(step *yaml.Node) bool {
-				number++
-				place := fmt.Sprintf("%d.1.%d", i+1, number) // as nemesis.Planned.Place writes it
-				if inner := field(step, "meanwhile"); inner != nil {
-					if visit(inner); len(inner.Content) == 0 {
-						hollow(step)
-					}
-				}
-				fault, ok := places[place]
-				if !ok || !hasFault(step) {
-					return hasFault(step)
-				}
-				if left++; byName {
-					nameOne(step.Content[1], fault.Targets[string(nemesis.One)], h.Header.Nodes)
-				}
-				return false
-			})
-		}
-		if steps := field(entry, "sequence"); steps != nil {
-			visit(steps)
+		for k, step := range stepsIn(field(entry, "sequence")) {
+			fault, ok := places[fmt.Sprintf("%d.1.%d", i+1, k+1)] // as nemesis.Planned.Place writes it
+			if !ok && hasFault(step) {
+				late = append(late, step)
+			} else if ok && byName {
+				nameOne(step.Content[1], fault.Targets[string(nemesis.One)], h.Header.Nodes)
+			}
 		}
 	}
-	if left == 0 {
-		withoutFaults(doc.Content[0])
+	if remove(doc, late); len(schedule.Content) == 0 {
+		withoutFaults(doc, min(end, h.End))
 	}
-	return scenario.Layout(&doc)
+	return scenario.Layout(&root)
+}
+
+// provedAt returns when the last operation of a proof was over. It is never if the proof rests on
+// more: that a write is lost, and not only missing, shows at the end of the run.
+func provedAt(h *history.History, a *checker.Anomaly) (at time.Duration) {
+	const never = math.MaxInt64
+	if a == nil || a.Name == checker.LostWrite || len(a.Ops) == 0 || len(a.Events) > 0 {
+		return never
+	}
+	for _, call := range a.Ops {
+		o := h.Operation(call)
+		if o == nil { // a final read
+			return never
+		}
+		at = max(at, o.CallTime, o.ReturnTime)
+	}
+	return at
 }
 
 // nameOne replaces the selector `one` in a fault by the node that it chose. Else another node is

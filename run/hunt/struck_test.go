@@ -34,7 +34,7 @@ nemesis:
 	if r, err := play(t.Context(), s, string(dir), nil); err != nil || r.Verdict != checker.Invalid {
 		t.Fatalf("the run is %v: %v", r, err)
 	}
-	left, err := struck([]byte(text), dir, false)
+	left, err := struck([]byte(text), dir, nil, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ nemesis: [{at: 1s, sequence: [{kill: one, for: 1s}, {pause: one, for: 1s}, {part
 		true:  {"kill: n2", "pause: one", "partition: [n1, rest]"},
 		false: {"kill: one", "pause: one", "partition: [one, rest]"},
 	} {
-		left, err := struck([]byte(text), dir, byName)
+		left, err := struck([]byte(text), dir, nil, byName)
 		if err != nil {
 			t.Fatal(err)
 		}

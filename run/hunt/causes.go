@@ -1,0 +1,299 @@
+package hunt
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+)
+
+// A hunt sees no causes, only what a run had and what it showed. So a finding explains an anomaly
+// if it causes that anomaly, and the run had everything that the finding needs. A second cause with
+// the same anomaly shows in a run that lacks one of these needs.
+
+// sighting is what a run of the search has found.
+type sighting struct {
+	Anomalies []string          `json:"anomalies"` // the worst first
+	Messages  map[string]string `json:"messages"`
+	Has       []string          `json:"has,omitempty"` // see traits
+	Earlier   []int             `json:"earlier,omitempty"`
+	After     time.Duration     `json:"after"`
+	// Fixed runs have given a finding its scenario, and stay with it. The others move when the hunt
+	// learns what the findings need.
+	Fixed bool `json:"fixed,omitempty"`
+}
+
+func (s *State) saw(n int, seen *sighting) {
+	if s.Seen == nil {
+		s.Seen = make(map[int]*sighting)
+	}
+	s.Seen[n] = seen
+}
+
+// ignored counts the runs that have only anomalies which the user knows.
+const ignored = "ignored"
+
+// judged records the result of a run of the search, and how many runs had used its cluster before.
+func (h *hunt) judged(n, earlier int, r *checker.Result) {
+	var seen *sighting
+	if r != nil && len(h.state.news(r)) > 0 {
+		seen = h.sight(n, earlier, r)
+	}
+	h.update(func() {
+		verdict := "without a verdict"
+		if r != nil {
+			verdict = r.Verdict.String()
+			h.noteBypass(n, r)
+		}
+		switch {
+		case seen != nil:
+			h.state.saw(n, seen)
+			h.assign(n)
+		case r == nil:
+			h.state.Undecided = append(h.state.Undecided, n)
+		case r.Verdict == checker.Unknown:
+			h.state.Undecided = append(h.state.Undecided, n)
+			h.o.Say("run %d is undecided: %s", n, strings.Join(r.Why, "; "))
+		case r.Verdict == checker.Vacuous:
+			h.state.Vacuous = fmt.Sprintf("run %d, %s", n, whyVacuous(r))
+			h.o.Say("vacuous: %s", h.state.Vacuous)
+		case r.Verdict == checker.Invalid:
+			verdict = ignored
+		}
+		h.state.Verdicts[verdict]++
+	})
+}
+
+// whyVacuous returns the first reason. It often causes the others.
+func whyVacuous(r *checker.Result) string {
+	for _, w := range r.Worth {
+		if !w.Holds {
+			return fmt.Sprintf("not met: %s (seen: %s)", w.What, w.Seen)
+		}
+	}
+	return strings.Join(r.Why, "; ")
+}
+
+func (h *hunt) noteBypass(n int, r *checker.Result) {
+	for _, w := range r.Worth {
+		if _, proof, found := strings.Cut(w.Seen, nemesis.Bypassed+": "); found && h.state.Bypassed == "" {
+			proof, _, _ = strings.Cut(proof, ". ")
+			h.state.Bypassed = fmt.Sprintf("run %d: %s", n, proof)
+			h.o.Say("! %s", h.state.Doubt())
+		}
+	}
+}
+
+// news returns the anomalies of an invalid run that are not ignored, each once, the worst first. A
+// check may also fail without one.
+func (s *State) news(r *checker.Result) (names []string) {
+	if r.Verdict != checker.Invalid {
+		return nil
+	}
+	for _, a := range r.Anomalies {
+		if !slices.Contains(names, a.Name) && !slices.Contains(s.Ignore, a.Name) {
+			names = append(names, a.Name)
+		}
+	}
+	for _, c := range r.Checks {
+		if len(r.Anomalies) == 0 && c.Verdict == checker.Invalid {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// message describes the first anomaly with a name, and says how many of its kind the run has.
+func message(r *checker.Result, name string) string {
+	all := slices.DeleteFunc(slices.Clone(r.Anomalies), func(a checker.Anomaly) bool { return a.Name != name })
+	switch {
+	case len(all) == 0:
+		return strings.Join(r.Why, "; ")
+	case all[0].Extent != "":
+		return all[0].Message + " Found " + all[0].Extent + "."
+	case len(all) > 1:
+		return fmt.Sprintf("%s Found %d times.", all[0].Message, len(all))
+	}
+	return all[0].Message
+}
+
+func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
+	seen := &sighting{Anomalies: h.state.news(r), Messages: make(map[string]string),
+		After: h.spent + time.Since(h.began)}
+	for _, name := range seen.Anomalies {
+		seen.Messages[name] = message(r, name)
+	}
+	for before := n - earlier; before < n; before++ {
+		seen.Earlier = append(seen.Earlier, before)
+	}
+	if s, err := h.scenarioOf(n, ""); err == nil { // else no finding with needs explains it
+		seen.Has = h.traits(s)
+	}
+	return seen
+}
+
+// explains reports whether the finding may be the cause of an anomaly in a run with these traits.
+// As long as its needs are unknown, it may be the cause of all anomalies like its own.
+func (f *Finding) explains(anomaly string, has []string) bool {
+	switch {
+	case f.Stage > shrinkingFaults:
+		return slices.Contains(f.Shows, anomaly) && subset(f.Needs, has)
+	case f.Examined: // it did not come back
+		return anomaly == f.Anomalies[0]
+	}
+	return slices.Contains(f.Anomalies, anomaly)
+}
+
+func subset(part, all []string) bool {
+	return !slices.ContainsFunc(part, func(one string) bool { return !slices.Contains(all, one) })
+}
+
+// cause returns the finding that explains an anomaly, and that the hunt knows best; or nil.
+func (s *State) cause(anomaly string, has []string) (best *Finding) {
+	for _, f := range s.Findings {
+		if f.explains(anomaly, has) && (best == nil || f.Stage > best.Stage) {
+			best = f
+		}
+	}
+	return best
+}
+
+// assign adds a run to the findings that explain its anomalies. The worst anomaly that none explains
+// makes a new finding.
+func (h *hunt) assign(n int) {
+	seen := h.state.Seen[n]
+	for _, name := range seen.Anomalies {
+		switch f := h.state.cause(name, seen.Has); {
+		case f == nil:
+			f = &Finding{Name: h.freeName(name), Anomalies: []string{name}, After: seen.After}
+			h.state.Findings = append(h.state.Findings, f)
+			h.startFrom(f, n)
+			h.o.Say("run %d: %s", n, strings.Join(f.Messages(), "\n  "))
+			return
+		case f.Examined && f.Share == 0: // the scenario of this run may bring it back
+			h.startFrom(f, n)
+			return
+		case !slices.Contains(f.Runs, n):
+			f.Runs = append(f.Runs, n)
+		}
+	}
+}
+
+// startFrom gives a finding the scenario and the anomalies of a run.
+func (h *hunt) startFrom(f *Finding, n int) {
+	seen := h.state.Seen[n]
+	seen.Fixed = true
+	f.Runs, f.Earlier, f.Examined, f.Of = slices.Insert(f.Runs, 0, n), seen.Earlier, false, 0
+	f.Message = seen.Messages[f.Anomalies[0]]
+	for _, name := range seen.Anomalies {
+		f.add(name, seen.Messages[name])
+	}
+	h.writeFirst(f)
+}
+
+// add adds an anomaly to the finding, unless it has that.
+func (f *Finding) add(anomaly, message string) {
+	if slices.Contains(f.Anomalies, anomaly) {
+		return
+	}
+	if f.Others == nil {
+		f.Others = make(map[string]string)
+	}
+	f.Anomalies, f.Others[anomaly] = append(f.Anomalies, anomaly), message
+}
+
+// freeName returns a name for a finding: that of its anomaly, with a number.
+func (h *hunt) freeName(anomaly string) string {
+	for i := 1; ; i++ {
+		name := fmt.Sprintf("%s-%d", anomaly, i)
+		if !slices.ContainsFunc(h.state.Findings, func(f *Finding) bool { return f.Name == name }) {
+			return name
+		}
+	}
+}
+
+// reassign assigns the runs again, after the hunt has learned something about a finding.
+func (h *hunt) reassign() {
+	s := h.state
+	for _, f := range slices.Clone(s.Findings) {
+		seen := s.Seen[f.Runs[0]]
+		if f.Share > 0 || seen == nil {
+			continue
+		}
+		if known := s.cause(f.Anomalies[0], seen.Has); known != nil && known.Stage > shrinkingFaults {
+			h.merge(f, known)
+		}
+	}
+	for _, f := range s.Findings {
+		first := f.Runs[0]
+		f.Runs = slices.DeleteFunc(f.Runs, func(n int) bool { return n != first && s.Seen[n] != nil && !s.Seen[n].Fixed })
+	}
+	for _, n := range slices.Sorted(maps.Keys(s.Seen)) {
+		if !s.Seen[n].Fixed {
+			h.assign(n)
+		}
+	}
+}
+
+// merge makes a finding a part of one with the same cause.
+func (h *hunt) merge(f, known *Finding) {
+	h.o.Say("%s has the same cause as %s", f.Name, known.Name)
+	known.Runs = union(known.Runs, f.Runs)
+	known.Shows = union(known.Shows, f.Anomalies[:1])
+	for _, name := range f.Anomalies {
+		known.add(name, cmp.Or(f.Others[name], f.Message))
+	}
+	h.state.Findings = slices.DeleteFunc(h.state.Findings, func(other *Finding) bool { return other == f })
+	if err := errors.Join(os.RemoveAll(h.path(f.Name)), os.RemoveAll(h.file(f))); err != nil {
+		h.o.Say("! %v", err)
+	}
+}
+
+// union appends the elements that a list lacks.
+func union[T comparable](list, more []T) []T {
+	for _, one := range more {
+		if !slices.Contains(list, one) {
+			list = append(list, one)
+		}
+	}
+	return list
+}
+
+// effects returns what a kind of fault does to a system. Most bugs that one kind shows are also
+// shown by the other kinds with its effects.
+func effects(kind string) []string {
+	switch kind {
+	case "one-way", "cut", "pause":
+		return []string{"partition"}
+	case "loss", "rate-limit":
+		return []string{"delay"}
+	case "restart", "rolling-restart":
+		return []string{"kill"}
+	case "power-loss":
+		return []string{"kill", kind}
+	case "full-disk":
+		return []string{"broken-disk"}
+	}
+	return []string{kind}
+}
+
+func faultTraits(s *small) (all []string) {
+	for _, kind := range faults(s.s) {
+		all = union(all, effects(kind))
+	}
+	return all
+}
+
+// traits returns what a cause may need of a scenario: the effects of its faults, and the paths of
+// the unusual settings that the hunt chose.
+func (h *hunt) traits(s *small) []string {
+	usual := func(path string) bool { return !h.chooses(path) || !mayCause(path) }
+	return append(faultTraits(s), slices.DeleteFunc(droppable(s.doc()), usual)...)
+}

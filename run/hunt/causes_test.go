@@ -1,0 +1,169 @@
+package hunt
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/checker"
+	"schism/history"
+	"schism/run"
+	"schism/scenario"
+)
+
+// fixed returns a space in which only the faults and the name of the workload vary.
+func fixed(t *testing.T) *space {
+	s := few(t)
+	s.base.Text = []byte("name: store\ncluster: {nodes: 3}\nworkload: {clients: 3, keys: 1}")
+	s.combinations, s.varied = 1, nil
+	s.open = []dimension{{"workload.name", oneOf("register", "list-append")}}
+	return s
+}
+
+// on returns a bug that each of some faults shows.
+func on(anomaly string, kinds ...string) bug {
+	return func(s *scenario.Scenario, kind, _ string) string {
+		if !slices.Contains(kinds, kind) {
+			return ""
+		} else if anomaly == "stale-read" && s.Workload.Name == "list-append" {
+			return "G-single"
+		}
+		return anomaly
+	}
+}
+
+// One cause has two anomalies and two kinds of faults. Another cause has one of these anomalies too,
+// and a third one is ignored. The hunt searches for half of the time, and avoids what it knows.
+func TestHunt_SeveralCauses(t *testing.T) {
+	in := fixed(t)
+	synctest.Test(t, func(t *testing.T) {
+		system := lasting(time.Second, buggy(on("split-brain", "partition", "pause"),
+			on("stale-read", "partition", "pause"), on("split-brain", "kill"), on("crashed-node", "kill")))
+		searches, repetitions := 0, 0
+		h := &hunt{space: in, o: options(t, 1)}
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+			if on != nil {
+				searches++
+			} else if repetitions++; repetitions > searches+1 {
+				t.Errorf("%d repetitions, but only %d runs of the search", repetitions, searches)
+			}
+			return system(ctx, s, dir, on)
+		}
+		state := &State{For: 5 * time.Minute, Seed: 1, Ignore: []string{"crashed-node"}}
+		until(t, h, state, func(s State) bool {
+			early := slices.ContainsFunc(s.Findings, func(f *Finding) bool { return f.Stage == shrinkingFaults })
+			return !early && len(s.Findings) > 1 && len(slices.Concat(s.Findings[0].Anomalies, s.Findings[1].Anomalies)) > 3
+		})
+		var got []string
+		for _, f := range state.Findings {
+			got = append(got, strings.Join(f.Needs, " ")+": "+strings.Join(slices.Sorted(slices.Values(f.Anomalies)), " "))
+			if len(f.Messages()) != len(f.Anomalies) || !strings.Contains(f.Messages()[len(f.Anomalies)-1], "There is") {
+				t.Errorf("%v have the messages %q", f.Anomalies, f.Messages())
+			}
+		}
+		slices.Sort(got)
+		if want := []string{"kill: split-brain", "partition: G-single split-brain stale-read"}; !slices.Equal(got, want) {
+			t.Errorf("the findings are %q, want %q", got, want)
+		}
+		cuts := 0
+		for n := range 30 {
+			s, err := h.choose(1000 + n)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if slices.Contains(faultTraits(&small{s: s}), "partition") {
+				cuts++
+			}
+		}
+		if cuts == 0 || cuts > 22 {
+			t.Errorf("%d of 30 later runs have what a finding needs, want some, but not most", cuts)
+		}
+	})
+}
+
+// An anomaly that does not come back is one finding, however often the search meets it.
+func TestHunt_DoesNotComeBack(t *testing.T) {
+	in := fixed(t)
+	synctest.Test(t, func(t *testing.T) {
+		h := &hunt{space: in, o: options(t, 1)}
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, cluster *reuse) (*checker.Result, error) {
+			if cluster == nil {
+				time.Sleep(time.Second / 10)
+				return nil, os.ErrDeadlineExceeded // repetitions without a verdict do not end the hunt
+			}
+			return lasting(time.Second, buggy(on("lost-write", "kill", "partition", "pause")))(ctx, s, dir, cluster)
+		}
+		state := &State{For: time.Minute, Seed: 1}
+		until(t, h, state, func(s State) bool {
+			return len(s.Findings) > 0 && strings.HasPrefix(s.Findings[0].Often(), "Seen in runs")
+		})
+		if len(state.Findings) != 1 || !exists(h.file(state.Findings[0])) {
+			t.Errorf("the findings are %v, want one with a scenario", described(state))
+		}
+	})
+}
+
+// A hunt is killed before and after each write of its state. It then has a finding with a scenario
+// for each invalid run in its directory, and uses no number twice.
+func TestHunt_Killed(t *testing.T) {
+	in := fixed(t)
+	synctest.Test(t, func(t *testing.T) {
+		h, deaths := &hunt{space: in, o: options(t, 1)}, 0
+		die := func() {
+			deaths++
+			o := options(t, 1)
+			o.Say = func(string, ...any) {}
+			if err := os.CopyFS(o.Dir, os.DirFS(h.o.Dir)); err != nil {
+				t.Error(err)
+			}
+			checkResumed(t, &hunt{space: in, o: o})
+		}
+		system := buggy(on("lost-write", "kill"), on("split-brain", "partition", "pause"))
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+			if on == nil {
+				return system(ctx, s, dir, on)
+			}
+			defer die()
+			return lasting(time.Second, system)(ctx, s, dir, on)
+		}
+		until(t, h, &State{For: 50 * time.Second, Seed: 1}, func(s State) bool {
+			die()
+			return len(s.Findings) > 0 && s.Findings[0].Examined
+		})
+		t.Logf("%d deaths", deaths)
+	})
+}
+
+func checkResumed(t *testing.T, h *hunt) {
+	state, err := LoadState(h.o.Dir)
+	if err == nil {
+		err = h.load(t.Context(), state)
+	}
+	if err != nil {
+		t.Error(err)
+		return
+	}
+	runs, _ := h.kept()
+	invalid := 0
+	for _, n := range runs {
+		r, err := run.LoadResult(history.RunDir(h.runDir(n)))
+		if err != nil || n > state.Runs {
+			t.Errorf("the last run is %d, and run %d has the error %v", state.Runs, n, err)
+		} else if r.Verdict == checker.Invalid {
+			invalid++
+			if !slices.ContainsFunc(state.Findings, func(f *Finding) bool {
+				return slices.Contains(f.Runs, n) && exists(h.file(f))
+			}) {
+				t.Errorf("run %d is in none of the findings %v", n, described(state))
+			}
+		}
+	}
+	if state.Verdicts["invalid"] != invalid || exists(h.path(trials)) {
+		t.Errorf("%d runs are invalid, and the hunt counts %s; old repetitions: %v", invalid, state.Counts(),
+			exists(h.path(trials)))
+	}
+}

@@ -1,0 +1,151 @@
+package hunt
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/scenario"
+)
+
+// experience is what a hunt has learned about its system.
+type experience struct {
+	// Startup is how long the last new cluster took until it was ready.
+	Startup time.Duration `json:"startup,omitempty"`
+	// Ease is how often the load was halved, because a kind of operation never succeeded in a run.
+	// Calm counts the runs since it last changed.
+	Ease int `json:"ease,omitempty"`
+	Calm int `json:"calm,omitempty"`
+	// Used counts the runs with each workload and each kind of fault. InVain counts those that were
+	// vacuous because of it.
+	Used   map[string]int `json:"used,omitempty"`
+	InVain map[string]int `json:"in_vain,omitempty"`
+}
+
+const (
+	mostEase = 4
+	calmRuns = 30 // after which the hunt tries twice the load
+	seldom   = 16 // one of so many runs may still have what is mostly in vain
+)
+
+// futile reports whether a workload or a kind of fault makes many of its runs vacuous.
+func (l *experience) futile(name string) bool {
+	return l.InVain[name] >= 2 && 3*l.InVain[name] > l.Used[name]
+}
+
+// learn notes why a run of the search was vacuous, if it was.
+func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
+	l := &h.state.Learned
+	if l.Used == nil {
+		l.Used = make(map[string]int)
+	}
+	for _, name := range union([]string{s.Workload.Name}, faults(s)) {
+		l.Used[name]++
+	}
+	starved, culprit := blame(s, r)
+	if culprit != "" {
+		if l.InVain == nil {
+			l.InVain = make(map[string]int)
+		}
+		l.InVain[culprit]++
+	}
+	switch l.Calm++; {
+	case starved && !l.futile(s.Workload.Name):
+		if l.Calm = 0; l.Ease < mostEase && len(h.eased(1)) > 0 {
+			l.Ease++
+			h.o.Say("the next runs have fewer clients, more keys and longer time-outs")
+		}
+	case l.Calm >= calmRuns && l.Ease > 0:
+		l.Ease, l.Calm = l.Ease-1, 0
+	}
+}
+
+// blame reports whether a run is vacuous because a kind of operation never succeeded. culprit is
+// the workload if none did, or the fault that had no effect.
+func blame(s *scenario.Scenario, r *checker.Result) (starved bool, culprit string) {
+	i := slices.IndexFunc(r.Worth, func(w checker.Worth) bool { return !w.Holds })
+	if r.Verdict != checker.Vacuous || i < 0 {
+		return false, ""
+	}
+	if what := r.Worth[i].What; !strings.HasSuffix(what, " succeeded") {
+		if kind, _, _ := strings.Cut(what, " "); slices.Contains(faults(s), strings.TrimSuffix(kind, ":")) {
+			return false, strings.TrimSuffix(kind, ":")
+		}
+		return false, ""
+	}
+	if r.Stats.OK == 0 {
+		return true, s.Workload.Name
+	}
+	return true, ""
+}
+
+// seldomUsed returns the workloads and faults that most runs leave out, because they test nothing.
+func (l *experience) seldomUsed() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.InVain)), func(name string) bool { return !l.futile(name) })
+}
+
+// choose returns the scenario of the nth run: a random one that suits what the hunt has learned. It
+// is nil if the run is left out.
+func (h *hunt) choose(n int) (*scenario.Scenario, error) {
+	random := rand.New(rand.NewPCG(h.state.Seed+2, uint64(n)))
+	var l lessons
+	var futile []string
+	h.locked(func() {
+		learned := &h.state.Learned
+		if random.IntN(seldom) > 0 {
+			futile = learned.seldomUsed()
+		}
+		l = lessons{start: learned.Startup, set: h.eased(learned.Ease), without: append(h.avoided(random), futile...)}
+	})
+	s, err := h.drawWith(l, h.state.Seed, n)
+	if err != nil || slices.Contains(futile, s.Workload.Name) && h.chooses("workload.name") {
+		return nil, err
+	}
+	s.Expect.Allow = h.state.Ignore
+	return s, nil
+}
+
+// avoided returns kinds of faults without which known findings do not show. The more runs a finding
+// takes, the more often it is avoided. But a third of the runs keep its faults for other causes.
+func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
+	runs := 0
+	for _, n := range h.state.Verdicts {
+		runs += n
+	}
+	for _, i := range random.Perm(len(h.state.Findings)) {
+		f := h.state.Findings[i]
+		needs := slices.DeleteFunc(slices.Clone(f.Needs), mayCause) // settings vary anyway
+		if len(needs) == 0 || random.Float64() >= min(2.0/3, 4*float64(len(f.Runs))/float64(runs)) {
+			continue
+		}
+		need := pick(random, needs)
+		if slices.Contains(needs, "power-loss") { // kills remain possible
+			need = "power-loss"
+		}
+		more := append(slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
+			return !slices.Contains(effects(kind), need)
+		}), kinds...)
+		if slices.ContainsFunc(h.kinds, func(k nemesis.Kind) bool { return !slices.Contains(more, k.Name) }) {
+			kinds = more
+		}
+	}
+	return kinds
+}
+
+// eased returns the settings of a load that was halved several times, and spread over more keys.
+// It leaves out those that the user has decided.
+func (h *hunt) eased(times int) []string {
+	set := []string{
+		fmt.Sprintf("workload.clients=%d", max(10, 40>>times)), fmt.Sprintf("workload.rate=%d/s", 240>>times),
+		fmt.Sprintf("workload.keys=%d", 3<<times), fmt.Sprintf("workload.timeout=%ds", 1+times),
+	}
+	return slices.DeleteFunc(set, func(setting string) bool {
+		path, _, _ := strings.Cut(setting, "=")
+		return times == 0 || !h.chooses(path) || slices.Contains(h.varied, path)
+	})
+}

@@ -1,0 +1,73 @@
+package hunt
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/checker"
+	"schism/history"
+	"schism/scenario"
+)
+
+// No cas succeeds while many clients share a key, and a pause has no effect.
+func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
+	h := &hunt{space: fixed(t), o: options(t, 1), state: &State{Seed: 1, Verdicts: make(map[string]int)}}
+	h.open = []dimension{{"workload.clients", oneOf("10", "60")}, {"workload.keys", oneOf("1", "3")}}
+	const runs = 100
+	var why []string
+	for n := 1; n <= runs; n++ {
+		s, err := h.choose(n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := &checker.Result{Verdict: checker.Vacuous, Stats: checker.Stats{OK: 1}}
+		switch {
+		case s.Workload.Clients > 5*s.Workload.Keys:
+			r.Worth = []checker.Worth{{What: "at least one cas succeeded"}}
+		case slices.Contains(faults(s), "pause"):
+			r.Worth = []checker.Worth{{What: "pause n1 had its effect"}}
+		default:
+			r.Verdict = checker.Valid
+		}
+		if h.learn(s, r); r.Verdict == checker.Vacuous {
+			why = append(why, whyVacuous(r))
+		}
+	}
+	h.state.Verdicts["valid"] = runs - len(why)
+	if len(why) > runs/10 || !strings.Contains(h.state.Doubt(), "runs with pause were vacuous") {
+		t.Errorf("%d of %d runs are vacuous: %q; the doubt is %q", len(why), runs, why, h.state.Doubt())
+	}
+}
+
+// A hunt whose run does not end says where that hangs, and keeps it.
+func TestHunt_RunDoesNotEnd(t *testing.T) {
+	in := fixed(t)
+	synctest.Test(t, func(t *testing.T) {
+		h, said := &hunt{space: in, o: options(t, 1)}, ""
+		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }
+		h.play = func(ctx context.Context, _ *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+			run, err := history.MakeRunDir(dir)
+			if err == nil {
+				err = os.WriteFile(run.Log(), []byte("schism\nwaiting for n2\n"), 0o644)
+			}
+			<-ctx.Done()
+			return nil, err
+		}
+		state := &State{For: 150 * time.Second, Seed: 1}
+		if err := h.run(t.Context(), state); err != nil {
+			t.Fatal(err)
+		}
+		if strings.Count(said, "waiting for n2") != 2 || !strings.Contains(said, "has run for 2m0s") {
+			t.Errorf("the hunt says:\n%s", said)
+		}
+		if !exists(history.RunDir(h.runDir(1)).Log()) || !strings.Contains(state.Doubt(), "runs/1/schism.log") {
+			t.Errorf("the run is gone, or not named: %s", state.Doubt())
+		}
+	})
+}

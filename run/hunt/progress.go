@@ -1,0 +1,51 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"schism/history"
+)
+
+// sayProgress says every minute what the hunt is doing, until ctx ends.
+func (h *hunt) sayProgress(ctx context.Context) {
+	minute := time.NewTicker(time.Minute)
+	defer minute.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-minute.C:
+		}
+		slow := h.slowest()
+		h.update(func() {
+			lines := []string{"searching; " + cmp.Or(h.state.Counts(), "no run is over yet")}
+			if h.doing != "" {
+				lines = append(lines, "trying "+h.doing)
+			}
+			if h.state.Vacuous != "" {
+				lines = append(lines, "the last vacuous one: "+h.state.Vacuous)
+			}
+			h.o.Say("%s", strings.Join(append(lines, slow...), "\n  "))
+		})
+	}
+}
+
+// slowest describes the run that has taken the longest so far, if that is long.
+func (h *hunt) slowest() (lines []string) {
+	longest := 30 * time.Second
+	for dir, began := range h.playing.Range {
+		if took := time.Since(began.(time.Time)); took > longest {
+			log, _ := os.ReadFile(history.RunDir(dir.(string)).Log()) // it may have none yet
+			last := strings.TrimSpace(string(log))
+			last = strings.TrimSpace(last[strings.LastIndexByte(last, '\n')+1:])
+			longest, lines = took, []string{fmt.Sprintf("%s has run for %v: %s", dir, took.Round(time.Second),
+				cmp.Or(last, "its log is empty"))}
+		}
+	}
+	return lines
+}

@@ -1,0 +1,116 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"schism/checker"
+	"schism/scenario"
+)
+
+// How often a scenario runs.
+const (
+	confirm   = 3  // runs that find an anomaly again are enough to estimate how often it comes back
+	lastCheck = 10 // of the smallest scenario, and at most of the first one
+)
+
+// tally counts the runs of one scenario.
+type tally struct {
+	found, valid, vacuous, runs int
+
+	last     *checker.Result   // of the last run that found the anomaly; its directory is foundDir
+	shows    []string          // the anomalies of the runs that found it
+	messages map[string]string // of these
+}
+
+// share is the part of the runs that found the anomaly.
+func (t tally) share() float64 { return float64(t.found) / float64(t.runs) }
+
+// missing returns how many more runs may decide whether enough of so many find the anomaly.
+func (t tally) missing(enough, times int) int {
+	if t.found >= enough || t.found+times-t.runs < enough {
+		return 0
+	}
+	return times - t.runs
+}
+
+// errOver means that the hunt ended during the runs, so they do not count.
+var errOver = errors.New("the hunt is over")
+
+// repeat runs a scenario as long as more returns a number of runs above 0. It counts the runs that
+// show the first anomaly of the finding. A run without a verdict counts as one that does not.
+func (h *hunt) repeat(
+	ctx context.Context, f *Finding, s *scenario.Scenario, why string, more func(tally) int,
+) (tally, error) {
+	h.locked(func() { h.doing = f.Name + ": " + why })
+	t := tally{messages: make(map[string]string)}
+	for more(t) > 0 {
+		if err := h.catchUp(ctx); err != nil {
+			return t, err
+		}
+		results := h.together(ctx, s, min(h.width(), more(t)))
+		if ctx.Err() != nil {
+			return t, errOver
+		}
+		for i, r := range results {
+			var err error
+			if t.runs++; r != nil && t.add(r, h.state.news(r), f.Anomalies[0]) {
+				err = errors.Join(os.RemoveAll(h.foundDir()), os.Rename(h.trialDir(i), h.foundDir()))
+			}
+			if err := errors.Join(err, os.RemoveAll(h.trialDir(i))); err != nil {
+				return t, err
+			}
+		}
+	}
+	return t, nil
+}
+
+// add counts a run with these anomalies, and reports whether the wanted one is among them.
+func (t *tally) add(r *checker.Result, anomalies []string, wanted string) bool {
+	switch {
+	case slices.Contains(anomalies, wanted):
+		t.found, t.last, t.shows = t.found+1, r, union(t.shows, anomalies)
+		for _, name := range anomalies {
+			t.messages[name] = message(r, name)
+		}
+		return true
+	case r.Verdict == checker.Valid || r.AsExpected: // apart from what the user ignores
+		t.valid++
+	case r.Verdict == checker.Vacuous:
+		t.vacuous++
+	}
+	return false
+}
+
+// together plays a scenario several times at once. A run without a verdict has no result.
+func (h *hunt) together(ctx context.Context, s *scenario.Scenario, times int) []*checker.Result {
+	if ctx.Err() != nil {
+		return nil
+	}
+	began, results := time.Now(), make([]*checker.Result, times)
+	var all sync.WaitGroup
+	for i := range results {
+		all.Go(func() {
+			var err error
+			if results[i], err = h.once(ctx, s, h.trialDir(i), nil); err != nil && ctx.Err() == nil {
+				h.o.Say("! a repetition has no verdict: %v", err)
+			}
+		})
+	}
+	all.Wait()
+	h.ahead.Add(-int64(time.Since(began)))
+	return results
+}
+
+// trials is the folder of the repetitions that go on. It is removed after them.
+const trials = "trials"
+
+// trialDir is the directory of one of the runs that go on at the same time.
+func (h *hunt) trialDir(i int) string { return filepath.Join(h.o.Dir, trials, strconv.Itoa(i)) }
+func (h *hunt) foundDir() string      { return filepath.Join(h.o.Dir, trials, "found") }

@@ -1,0 +1,115 @@
+package hunt
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"schism/checker"
+	"schism/configs/strictyaml"
+	"schism/history"
+	"schism/run"
+)
+
+// load begins a hunt, or goes on with one. That may have been killed at any instant, so the runs in
+// its directory count, whether its state knows them or not.
+func (h *hunt) load(ctx context.Context, state *State) error {
+	for _, name := range state.Ignore {
+		if known := checker.AnomalyNames(); !slices.Contains(known, name) {
+			return fmt.Errorf("--ignore %s: there is no such anomaly: %s", name, strictyaml.DidYouMean(name, known))
+		}
+	}
+	h.state, h.began, h.spent, h.running = state, time.Now(), state.Spent, make(map[int]bool)
+	h.jobs = semaphore.NewWeighted(int64(h.o.Jobs))
+	if state.Format = format; state.Verdicts == nil {
+		state.Verdicts = make(map[string]int)
+	}
+	if err := h.clear(); err != nil {
+		return err
+	}
+	runs, err := h.kept()
+	if err != nil {
+		return err
+	}
+	for _, f := range state.Findings {
+		h.upgrade(f)
+	}
+	for _, n := range runs {
+		state.Runs = max(state.Runs, (n+groupSize-1)/groupSize*groupSize)
+		h.recover(ctx, n)
+	}
+	for _, f := range state.Findings {
+		if !exists(h.file(f)) {
+			h.writeFirst(f)
+		}
+	}
+	h.update(func() {})
+	return nil
+}
+
+// clear makes the directory of the hunt, and removes what only its last start needed.
+func (h *hunt) clear() error {
+	if err := os.MkdirAll(h.path("runs"), 0o755); err != nil {
+		return err
+	}
+	entries, err := os.ReadDir(h.o.Dir)
+	for _, e := range entries {
+		if ofCluster, _ := filepath.Match(clusters+"*", e.Name()); err == nil && (ofCluster || e.Name() == trials) {
+			err = os.RemoveAll(h.path(e.Name()))
+		}
+	}
+	return err
+}
+
+// upgrade completes a finding that came back under an earlier version of schism. Its file may lack
+// the folder of the client, and before the end, its count is that of a larger scenario.
+func (h *hunt) upgrade(f *Finding) {
+	if f.Share > 0 || f.Failed == 0 {
+		return
+	}
+	now, err := h.read(f)
+	if err == nil {
+		now, err = brief(now.s)
+	}
+	if err == nil {
+		if f.Examined {
+			f.Share = float64(f.Failed) / float64(f.Of)
+			f.Stage, f.Shows, f.Needs = controlling, slices.Clone(f.Anomalies), h.traits(now)
+		} else {
+			f.Failed, f.Of, f.Rejected = 0, 0, nil
+		}
+		err = h.write(f, now)
+	}
+	if err != nil {
+		h.o.Say("! %s: %v", f.Name, err)
+	}
+}
+
+// recover records a run that has found something, if the state lacks it. If the run has no result
+// yet, its history is checked as far as it goes.
+func (h *hunt) recover(ctx context.Context, n int) {
+	if h.state.Seen[n] != nil || slices.Contains(h.state.Undecided, n) {
+		return
+	}
+	dir := history.RunDir(h.runDir(n))
+	r, err := run.LoadResult(dir)
+	if err != nil {
+		r, _ = run.Check(ctx, dir) // nil if its clients had not begun
+	}
+	if !troubled(r) || r.Verdict == checker.Invalid && len(h.state.news(r)) == 0 {
+		return
+	}
+	i := slices.IndexFunc(h.state.Findings, func(f *Finding) bool { return slices.Contains(f.Runs, n) })
+	if i < 0 {
+		h.judged(n, 0, r)
+		return
+	}
+	seen := h.sight(n, 0, r) // an earlier version has recorded the run, but not what it saw
+	seen.Fixed = h.state.Findings[i].Runs[0] == n
+	h.state.saw(n, seen)
+}
