@@ -30,7 +30,7 @@ func initCommand() *cobra.Command {
 	var dir, example, client string
 	var force bool
 	cmd := &cobra.Command{
-		Use:   "init {[COMPOSE.yml] | --binary FILE | --image IMAGE | --system SYSTEM | --example NAME}",
+		Use:   "init {[COMPOSE.yml] | MANIFESTS.yaml | --binary FILE | --image IMAGE | --system SYSTEM | --example NAME}",
 		Short: "Write a scenario for your own database",
 		Long: `Write a commented scenario, with a partition and a kill. Each guess in it is marked
 with CHANGE. No cluster is started.
@@ -43,7 +43,8 @@ adapt. --client always writes one, in the given language.
 
 Given a compose file (default: the one in the current folder), the long-running services that
 hold data become the nodes. The other services run too, but get no faults. schism recognizes
-many databases and brokers by their images and commands.
+many databases and brokers by their images and commands. Given manifests of Kubernetes, it
+chooses among the pods of their StatefulSets in the same way.
 
 Existing files are kept unless you add --force.`,
 		Example: `  schism init --binary ./store
@@ -147,7 +148,7 @@ type starter struct {
 	Image    string
 	Ports    []int  // that the image exposes, in ascending order
 	PortsWhy string // why there are none
-	Compose  string // a compose file, relative to the scenario
+	Compose  string // a compose file or manifests, relative to the scenario
 	Found    *compose.Found
 	client   *language       // of the program that the user asked for
 	Known    *compose.System // what the image or the compose file runs; nil: schism does not know it

@@ -5,12 +5,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/clients/exec"
 	"schism/kubernetes/remote"
 	"schism/scenario"
 )
 
 // printPods shows which pods of others a run strikes, and what it writes there.
 func printPods(cmd *cobra.Command, s *scenario.Scenario) error {
+	if _, program := s.Client.Options.(*exec.Driver); program && s.Cluster.Runtime == (remote.Runtime{}).Name() {
+		fmt.Fprintln(cmd.OutOrStdout(), "\na run will refuse this scenario: a client program cannot reach the pods")
+	}
 	place := s.Cluster.Kubernetes
 	if place.Namespace == "" {
 		return nil
