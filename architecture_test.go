@@ -22,6 +22,7 @@ var imports = []struct {
 }{
 	{"schism/clock", []string{}},
 	{"schism/internal/testenv", []string{}},
+	{"schism/internal/logline", []string{}},
 	{"schism/internal/nodeset", []string{}},
 	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
 	{"schism/internal/waiting", []string{}},
@@ -30,7 +31,7 @@ var imports = []struct {
 	{"schism/cluster", []string{}},
 	{"schism/cluster/templates", []string{"schism/cluster", "schism/configs/strictyaml"}},
 	{"schism/cluster/clustertest", []string{"schism/cluster/...", "schism/internal/testenv"}},
-	{"schism/cluster/...", []string{"schism/cluster/..."}},
+	{"schism/cluster/...", []string{"schism/cluster/...", "schism/internal/logline"}},
 	{"schism/docker/...", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/wallclock",
 		"schism/docker/...", "schism/internal/nodeset"}},
 	{"schism/kubernetes/...", []string{"schism/cluster", "schism/docker/mesh", "schism/docker/netagent",
@@ -42,7 +43,7 @@ var imports = []struct {
 	{"schism/checker/...", []string{"schism/history", "schism/checker/..."}},
 	{"schism/nemesis/...", []string{
 		"schism/clock", "schism/cluster", "schism/cluster/templates", "schism/configs/strictyaml", "schism/history",
-		"schism/internal/nodeset",
+		"schism/internal/logline", "schism/internal/nodeset",
 		"schism/workload", // the rate of the clients, which the schedule can change
 	}},
 	{"schism/targetnode/...", []string{"schism/targetnode/..."}},
@@ -67,6 +68,7 @@ var imports = []struct {
 		"schism/scenario", "schism/systems", "schism/workload",
 	}},
 	{"schism/run/internal/...", []string{ // the parts of a run see no scenario
+		"schism/configs/strictyaml", "schism/internal/logline",
 		"schism/run/internal/...", "schism/checker/nodes", "schism/clock", "schism/cluster", "schism/history",
 		"schism/systems", "schism/workload",
 	}},
@@ -83,6 +85,7 @@ var imports = []struct {
 		"schism/history",
 	}},
 	{"schism/run/hunt", []string{
+		"schism/internal/logline", "schism/run/internal/census",
 		"schism/run", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/checker/report", "schism/cluster",
 		"schism/configs/strictyaml", "schism/history", "schism/nemesis", "schism/systems", "schism/workload",
 	}},

@@ -26,10 +26,11 @@ type DiskChange struct {
 type DiskAction string
 
 const (
-	LosePower   DiskAction = "lose-power"   // removes everything that was not fsynced
-	RestoreCopy DiskAction = "restore-copy" // returns to what CopyDisk kept
-	FlipBits    DiskAction = "flip-bit"     // flips one random bit in each of the files
-	Truncate    DiskAction = "truncate"     // cuts each of the files at a random place
+	LosePower     DiskAction = "lose-power"      // removes everything that was not fsynced
+	LosePowerTorn DiskAction = "lose-power-torn" // removes a random part of it
+	RestoreCopy   DiskAction = "restore-copy"    // returns to what CopyDisk kept
+	FlipBits      DiskAction = "flip-bit"        // flips one random bit in each of the files
+	Truncate      DiskAction = "truncate"        // cuts each of the files at a random place
 )
 
 // ErrNoVolume is why a cluster cannot start with disks that can fail.

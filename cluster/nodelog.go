@@ -5,13 +5,21 @@ import (
 	"path/filepath"
 )
 
+// Logs is an optional interface of a Cluster.
+type Logs interface {
+	// LogFile returns the path of the log of a node, which grows while the node prints.
+	LogFile(node string) string
+}
+
+// LogFile returns the path of the log of a node.
+func (s Spec) LogFile(node string) string { return filepath.Join(s.Dir, "nodes", node, node+".log") }
+
 // OpenLog opens the log of a node, to which all its starts append.
 func (s Spec) OpenLog(node string) (*os.File, error) {
-	folder := filepath.Join(s.Dir, "nodes", node)
-	if err := os.MkdirAll(folder, 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(s.LogFile(node)), 0o755); err != nil {
 		return nil, err
 	}
-	return os.OpenFile(filepath.Join(folder, node+".log"), os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
+	return os.OpenFile(s.LogFile(node), os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o644)
 }
 
 // LogSize returns how much a log has now; 0 if that is not known.

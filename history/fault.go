@@ -92,6 +92,17 @@ type Holders struct {
 	Nodes []string `json:"nodes"`
 }
 
+// Awaited is the F of a Nemesis event that records the end of a wait for a line or a call. Its Node
+// is the one that later steps strike, and its value is a Moment.
+const Awaited = "awaited"
+
+// Moment is a line in the log of a node, or a call to its disk.
+type Moment struct {
+	Until string `json:"until"` // as written in the scenario: {before: fsync}
+	// Saw is "before the fsync of wal at n2". It is empty if an optional moment did not come.
+	Saw string `json:"saw,omitempty"`
+}
+
 // Refused is the F of a Nemesis event: a node refused to start from a log that the schedule had
 // damaged, and said so. The value is a Refusal.
 const Refused = "refused"

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"time"
 
+	"gopkg.in/yaml.v3"
+
 	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -18,9 +20,10 @@ import (
 type Condition struct {
 	region bool // it is about the region leader
 	test   test
-	node   string // for is and isNot; for fired it is empty if any node counts
-	name   string // of a failpoint, or of an operation in the schedule
-	count  int    // how often the failpoint fired, or how many nodes hold the entry
+	node   string  // for is and isNot; for fired it is empty if any node counts
+	name   string  // of a failpoint, or of an operation in the schedule
+	count  int     // how often the failpoint fired, or how many nodes hold the entry
+	moment *Moment // for reached
 }
 
 // test is the question that a condition asks.
@@ -35,12 +38,13 @@ const (
 	held    test = "hold"  // exactly count nodes have the operation's entry on their disks
 
 	answered test = "answered" // a background operation of the schedule has its answer
+	reached  test = "reached"  // a node writes a line or makes a call
 )
 
 // conditions lists an example of each condition, for error messages.
 const conditions = "leader, leader changed, leader == n1, leader != n1, the same with region-leader, fired " +
 	"ack.hold, " +
-	"fired ack.hold at n1 4 times, 3 hold NAME, answered NAME"
+	"fired ack.hold at n1 4 times, 3 hold NAME, answered NAME, {log: PATTERN}, {before: fsync}"
 
 var (
 	comparison = regexp.MustCompile(`^leader\s*([=!]=)\s*(\S+)$`)
@@ -83,6 +87,25 @@ func (c *Condition) UnmarshalText(text []byte) error {
 	return fmt.Errorf("unknown condition %q (known: %s)", text, conditions)
 }
 
+// decode reads a condition, or the fields of a moment.
+func (c *Condition) decode(n *yaml.Node, d *strictyaml.Document) {
+	if n.Kind != yaml.MappingNode {
+		d.Value(n, c)
+		return
+	}
+	c.test = reached
+	d.Place(c, n)
+	d.Value(n, &c.moment)
+}
+
+// written returns what decode reads.
+func (c Condition) written() any {
+	if c.moment != nil {
+		return c.moment
+	}
+	return c.String()
+}
+
 func (c Condition) String() string {
 	switch c.test {
 	case fired:
@@ -98,6 +121,8 @@ func (c Condition) String() string {
 		return fmt.Sprintf("%d hold %s", c.count, c.name)
 	case answered:
 		return "answered " + c.name
+	case reached:
+		return inOneLine(c.moment)
 	}
 	words := string(c.test)
 	if c.region {
@@ -121,10 +146,15 @@ func (c Condition) Counts() string {
 func (c Condition) FromWithin() bool { return c.test == fired || c.test == held }
 
 // ofLeaders reports whether the condition is about who leads.
-func (c Condition) ofLeaders() bool { return !c.FromWithin() && c.test != answered }
+func (c Condition) ofLeaders() bool {
+	return !c.FromWithin() && c.test != answered && c.test != reached
+}
 
-// check reports a node that does not exist.
+// check reports a node that does not exist, and a moment that cannot come.
 func (c *Condition) check(nodes []string, d *strictyaml.Document) {
+	if c.moment != nil {
+		c.moment.check(nodes, d)
+	}
 	if c.node != "" && !slices.Contains(nodes, c.node) {
 		d.Errorf(hintFor(c.node, nodes, nodes), []any{c}, "unknown node %q: the cluster has %d nodes", c.node, len(nodes))
 	}

@@ -144,6 +144,8 @@ func Kinds() []Kind {
 			decodeFields[Run], Form{}},
 		{"slow-disk", "make each fsync take longer: {at: leader, by: 500ms}",
 			decodeFields[SlowDisk], Form{StrainsNodes, 1, "{at: $nodes, by: $time}"}},
+		{"torn-power-loss", "a power loss that keeps a random part of the writes without fsync, as real disks can",
+			decodeTornPowerLoss, Form{}},
 		{"transfer", "make the leader transfer its leadership to another node",
 			decodeTransfer, Form{Maintains, 4, "one"}},
 		{"wall-clock", "skew wall clocks: {at: leader, back: 20s}, or forward: 20s, or rate: 1.1",

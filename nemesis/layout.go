@@ -12,7 +12,7 @@ import (
 func (s *Step) pool(nodes []string, l history.Layout) (pool []string, others string) {
 	_, disk := s.Fault.(OnDisk)
 	switch {
-	case disk:
+	case disk, s.Until.moment.call() != "":
 		return l.Holding(nodes), "holds no data"
 	case s.Ask != nil:
 		return l.Serving(nodes), "serves no clients"

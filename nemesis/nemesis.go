@@ -17,6 +17,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -46,6 +48,7 @@ type Nemesis struct {
 	lastAsk atomic.Int64
 	late    atomic.Int64 // faults that did not strike because the run ended first
 	tokens  tokens
+	trapped sync.Map // the nodes at which a step waits for a call to the disk
 }
 
 // Run carries out the schedule. When ctx ends, Run undoes the active faults, with a time limit of
@@ -100,6 +103,8 @@ type life struct {
 	unmet  error // why its condition did not become true
 	over   bool  // a step inside has ended it
 	bypass bypass
+	moment *watch         // at which it strikes; nil: none
+	ending errgroup.Group // a step inside that ends it while it waits for a moment
 	// meanwhile carries out the steps during which the fault lasts; nil: there are none.
 	meanwhile func(context.Context) error
 }
@@ -199,6 +204,9 @@ func (l *life) aim(ctx context.Context) error {
 	}
 	l.known = knownLeaders{leader: cmp.Or(pick.leader, l.known.leader), region: cmp.Or(pick.region, l.known.region)}
 	l.strike, l.facts = strike, strike.Describe()
+	if l.moment.holdsFor(strike) {
+		l.facts.What += ", " + l.moment.saw
+	}
 	l.n.Env.chosen.add(l.step.Name, pick.Targets())
 	return nil
 }
@@ -221,7 +229,12 @@ func (l *life) apply(ctx context.Context) (struck bool, err error) {
 			return false, err
 		}
 	}
-	if err := l.strike.Apply(ctx, l.n.Env); err != nil {
+	if l.moment.came() {
+		err = l.moment.apply(ctx, l.strike)
+	} else {
+		err = l.strike.Apply(ctx, l.n.Env)
+	}
+	if err != nil {
 		return false, l.record(history.Info, history.FaultProof, &no, "could not be applied: "+err.Error(), err)
 	}
 	l.active = clock.Now(ctx)
@@ -243,6 +256,9 @@ func (l *life) prove(ctx context.Context, prefix string) error {
 	}
 	if bites {
 		bites, seen = l.felt(ctx, seen, prefix != "")
+	}
+	if bites && prefix == "" && l.moment.came() {
+		bites, seen = l.moment.prove(l.strike, seen)
 	}
 	if !bites {
 		l.say("▌ %s has no effect: %s", l.kind, seen)

@@ -43,7 +43,7 @@ func (s *Step) selectors() []*Selector {
 		return []*Selector{&s.Ask.At}
 	}
 	if s.Fault == nil {
-		return nil
+		return s.Until.moment.selectors()
 	}
 	return selectorsIn(reflect.ValueOf(s.Fault))
 }
@@ -116,6 +116,9 @@ func (s Schedule) checkNodesOf(names, nodes []string, d *strictyaml.Document) {
 				d.Errorf("", []any{selector}, "%s are %d nodes, so the step needs more than the %d of the cluster", *selector, n,
 					len(nodes))
 			}
+		}
+		if p.What.Fault == nil && p.What.Until.moment != nil {
+			count = 1 // the first node to reach it
 		}
 		chosen[p.What.name()] = min(count, len(nodes))
 	}

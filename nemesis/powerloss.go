@@ -31,13 +31,37 @@ func (p *PowerLoss) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &cutPower{killNodes: killNodes{chosen}, lost: make([]string, len(chosen.nodes))}, nil
+	return newCutPower(chosen, cluster.DiskChange{Do: cluster.LosePower}), nil
+}
+
+// tornPowerLoss is a power loss after which the disks have a random part of what was not fsynced.
+type tornPowerLoss struct{ OfNodes }
+
+func decodeTornPowerLoss(n *yaml.Node, d *strictyaml.Document) Fault {
+	return &tornPowerLoss{ofNodes("torn-power-loss", n, d)}
+}
+
+// OnDisk marks a fault that needs disks that can fail.
+func (p *tornPowerLoss) OnDisk() {}
+
+// Aim chooses the nodes, and the seed for what survives.
+func (p *tornPowerLoss) Aim(ctx context.Context, pick *Picker) (Strike, error) {
+	chosen, err := pick.victims(ctx, p.Nodes)
+	if err != nil {
+		return nil, err
+	}
+	return newCutPower(chosen, cluster.DiskChange{Do: cluster.LosePowerTorn, Seed: pick.random.Uint64()}), nil
+}
+
+func newCutPower(chosen victims, change cluster.DiskChange) *cutPower {
+	return &cutPower{killNodes{chosen}, change, make([]string, len(chosen.nodes))}
 }
 
 // cutPower is the strike of PowerLoss.
 type cutPower struct {
 	killNodes
-	lost []string // by position in nodes; "": the disk still has everything
+	change cluster.DiskChange
+	lost   []string // by position in nodes; "": the disk still has everything
 }
 
 func (c *cutPower) Describe() history.Fault { return c.struckBy(history.Down, history.PowerLost) }
@@ -51,8 +75,9 @@ func (c *cutPower) Apply(ctx context.Context, e *Env) error {
 	// The lock keeps other faults from starting the nodes in the meantime.
 	return e.down.change(nil, 0, func(_, _ []string) error {
 		return nodeset.Each(c.nodes, func(node string) (err error) {
-			c.lost[slices.Index(c.nodes, node)], err = e.Cluster.ChangeDisk(ctx, node,
-				cluster.DiskChange{Do: cluster.LosePower})
+			i, own := slices.Index(c.nodes, node), c.change
+			own.Seed += uint64(i)
+			c.lost[i], err = e.Cluster.ChangeDisk(ctx, node, own)
 			return err
 		})
 	})
@@ -80,11 +105,11 @@ type OnDisk interface {
 	OnDisk()
 }
 
-// OnDisk reports whether a fault of the schedule needs disks that can fail.
+// OnDisk reports whether a step of the schedule needs disks that can fail.
 func (s Schedule) OnDisk() (needs bool) {
 	s.Each(func(step *Step) {
 		_, disk := step.Fault.(OnDisk)
-		needs = needs || disk
+		needs = needs || disk || step.Until.moment.call() != ""
 	})
 	return needs
 }

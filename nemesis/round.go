@@ -22,6 +22,8 @@ type round struct {
 	known knownLeaders
 	unmet error // a step that did not go as planned; the steps after it would not test what was intended
 
+	moment *watch // that the last step has waited for; nil: none
+
 	around     map[string]*life // the faults with steps inside, by their names
 	mark       int              // end of the board when the round began
 	background errgroup.Group   // operations that run in the background
@@ -61,6 +63,7 @@ func (r *round) noteLeaders(ctx context.Context) {
 func (r *round) list(ctx context.Context, steps []Step, number int) error {
 	ctx, over := context.WithCancel(ctx)
 	defer over()
+	defer func() { r.takeMoment().end(ctx) }()
 	for _, s := range steps {
 		if err := r.step(ctx, s, number); err != nil {
 			return err
@@ -70,14 +73,27 @@ func (r *round) list(ctx context.Context, steps []Step, number int) error {
 	return nil
 }
 
+// takeMoment returns the moment of the last step. The caller must end it.
+func (r *round) takeMoment() (w *watch) {
+	w, r.moment = r.moment, nil
+	return w
+}
+
 func (r *round) step(ctx context.Context, step Step, number int) error {
+	moment := r.takeMoment()
+	if step.Fault != nil {
+		defer moment.end(ctx)
+		return r.fault(ctx, step, number, moment)
+	}
+	moment.end(ctx)
 	switch {
-	case step.Fault != nil:
-		return r.fault(ctx, step, number)
 	case r.unmet != nil:
 		return nil
+	case step.Until.moment != nil:
+		return r.conditionEnded(step, r.known, r.awaitMoment(ctx, step, r.random(number)))
 	case step.End != "":
-		return r.around[step.End].endEarly(ctx)
+		l := r.around[step.End]
+		return errors.Join(l.ending.Wait(), l.endEarly(ctx))
 	case step.Ask != nil:
 		return r.ask(ctx, step, number)
 	case step.Until == (Condition{}):
@@ -93,16 +109,23 @@ func (r *round) random(number int) *rand.Rand {
 	return stream(r.n.Seed, r.place.Entry, r.place.Round, number)
 }
 
-func (r *round) fault(ctx context.Context, step Step, number int) error {
+func (r *round) fault(ctx context.Context, step Step, number int, moment *watch) error {
 	l := r.n.newLife(step)
 	l.place = Planned{Entry: r.place.Entry, Round: r.place.Round, Step: number}.Place()
-	l.random, l.known, l.await = r.random(number), r.known, r.await
+	l.random, l.known, l.await, l.moment = r.random(number), r.known, r.await, moment
+	if step.Until.moment != nil {
+		l.await = func(ctx context.Context, _ Condition, _ time.Duration, known knownLeaders) (knownLeaders, error) {
+			defer func() { r.takeMoment().end(ctx) }()
+			return known, r.awaitMoment(ctx, step, l.random)
+		}
+	}
 	played := len(step.Meanwhile) == 0
 	if !played {
 		l.meanwhile = func(ctx context.Context) error {
 			played, r.around[step.Name] = true, l
 			r.known = l.known
 			err := r.list(ctx, step.Meanwhile, number+1)
+			err = errors.Join(err, l.ending.Wait())
 			l.known = r.known
 			return err
 		}

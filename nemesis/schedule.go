@@ -60,7 +60,7 @@ func (s Step) length() time.Duration { return plus(s.For, length(s.Meanwhile)) }
 func (s Schedule) StartsNodes(seed uint64, length, after time.Duration) bool {
 	return slices.ContainsFunc(s.Plan(seed, length), func(p Planned) bool {
 		switch p.What.Fault.(type) {
-		case *Kill, *Restart, *RollingRestart, *CorruptTail, *PowerLoss, *FullDisk, *BrokenDisk:
+		case *Kill, *Restart, *RollingRestart, *CorruptTail, *PowerLoss, *tornPowerLoss, *FullDisk, *BrokenDisk:
 			return p.At >= after && !p.What.Names(Leader, FormerLeader, Followers, RegionLeader)
 		}
 		return false
@@ -182,7 +182,8 @@ func (s *Step) Names(selectors ...Selector) bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(s.selectors(), func(own *Selector) bool { return slices.Contains(selectors, *own) })
+	own := append(s.selectors(), s.Until.moment.selectors()...)
+	return slices.ContainsFunc(own, func(own *Selector) bool { return slices.Contains(selectors, *own) })
 }
 
 // Check reports what is impossible with these nodes and this length of the run.
@@ -300,11 +301,13 @@ func (s Step) String() string {
 	if s.Fault != nil {
 		parts = append(parts, s.Fault.String())
 	}
+	if s.End != "" {
+		parts = append(parts, "end: "+s.End)
+	}
 	switch {
 	case s.Ask != nil:
 		parts = append(parts, s.Ask.String())
-	case s.End != "":
-		parts = append(parts, "end: "+s.End)
+	case s.End != "" && s.Until.moment == nil:
 	case len(s.Meanwhile) > 0:
 		parts = append(parts, "meanwhile:")
 	case s.Until != Condition{}:

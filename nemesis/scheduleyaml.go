@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -91,7 +92,7 @@ func (s *Step) decode(n *yaml.Node, fields []strictyaml.Field, known []string, d
 			d.Value(f.Value, &s.End)
 		case "until":
 			had["until"] = f.Key
-			d.Value(f.Value, &s.Until)
+			s.Until.decode(f.Value, d)
 		case "ask":
 			s.Ask = &Ask{}
 			d.Value(f.Value, s.Ask)
@@ -134,15 +135,15 @@ func gatherRun(n *yaml.Node, fields []strictyaml.Field) []strictyaml.Field {
 func (s *Step) checkFields(n *yaml.Node, had map[string]*yaml.Node, d *strictyaml.Document) {
 	wait, until, within, lasts, meanwhile := had["wait"], had["until"], had["within"], had["for"], had["meanwhile"]
 	switch {
-	case had["name"] != nil && s.Fault == nil:
+	case had["name"] != nil && s.Fault == nil && s.Until.moment == nil:
 		d.Fail(had["name"], "write {kill: leader, name: e}, or ask: {f: read, key: x, at: leader, name: e}",
-			"a name stands beside a fault, or inside ask")
+			"a name stands beside a fault, or inside ask, or beside a wait for a line or a call")
 	case s.Ask != nil && (s.Fault != nil || len(had) > 0):
 		d.Fail(n, "write two steps", "an operation needs its own step")
 	case s.Ask != nil:
-	case had["end"] != nil && (s.Fault != nil || len(had) > 1):
+	case had["end"] != nil && (s.Fault != nil || len(had) > 1 && s.Until.moment == nil):
 		d.Fail(had["end"], "write two steps", "end needs its own step")
-	case s.End != "":
+	case s.End != "" && until == nil:
 	case meanwhile != nil && s.Fault == nil:
 		d.Fail(meanwhile, "add a fault to the step", "meanwhile needs a fault in the same step")
 	case meanwhile != nil && (lasts != nil || until != nil):
@@ -213,6 +214,9 @@ func (s Step) MarshalYAML() (any, error) {
 }
 
 func (s Step) marshal(n *yaml.Node) error {
+	if s.Fault == nil && s.Until.moment != nil {
+		return s.marshalMoment(n)
+	}
 	if s.Fault != nil {
 		if err := add(n, s.Fault.Kind(), s.Fault); err != nil {
 			return err
@@ -232,7 +236,7 @@ func (s Step) marshal(n *yaml.Node) error {
 	case len(s.Meanwhile) > 0:
 		return add(n, "meanwhile", s.Meanwhile)
 	case s.Until != Condition{}:
-		if err := add(n, "until", s.Until.String()); err != nil {
+		if err := add(n, "until", s.Until.written()); err != nil {
 			return err
 		}
 		span = "within"
@@ -242,6 +246,17 @@ func (s Step) marshal(n *yaml.Node) error {
 		return nil
 	}
 	return add(n, span, s.For.String())
+}
+
+func (s Step) marshalMoment(n *yaml.Node) error {
+	err := errors.Join(add(n, "until", s.Until.moment), add(n, "within", s.For.String()))
+	if s.End != "" {
+		err = errors.Join(err, add(n, "end", s.End))
+	}
+	if s.Name != "" {
+		err = errors.Join(err, add(n, "name", s.Name))
+	}
+	return err
 }
 
 // flowFields writes the fields of a struct on one line. A MarshalYAML with a pointer receiver

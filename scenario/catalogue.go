@@ -46,6 +46,7 @@ func Topics() []Topic {
 		all = append(all, Topic{Group: "faults", Name: k.Name, About: k.About, More: faultLife})
 	}
 	all = append(all, selectorTopics()...)
+	all = append(all, momentTopics()...)
 	for _, c := range judge.Checks() {
 		all = append(all, Topic{Group: "checks", Name: c.Name, About: c.About})
 	}
@@ -170,6 +171,20 @@ func selectorTopics() []Topic {
 	}
 	slices.SortFunc(topics, func(a, b Topic) int { return cmp.Compare(a.Name, b.Name) })
 	return topics
+}
+
+func momentTopics() []Topic {
+	const more = `The name of the step stands for the first node that reaches the moment. at: SELECTOR limits the nodes. If
+the moment does not come, the run is vacuous. census.json in the directory of a run lists the lines and calls of a
+system. See docs/faults.md.`
+	return []Topic{
+		{Group: "moments", Name: "disk-call", About: "wait for an fsync, rename, truncate or unlink, and hold it for a kill",
+			More: paragraphs(`In a sequence, write {until: {before: rename, files: "*.snap"}, within: 30s, name: m}, and then
+{power-loss: nodes of m, for: 1s}. With after in place of before, the call takes effect.`, more)},
+		{Group: "moments", Name: "log-line", About: "wait until a node writes a line that matches a regular expression",
+			More: paragraphs(`In a sequence, write {until: {log: "installing snapshot"}, within: 30s, name: m}, and then
+any fault, such as {pause: nodes of m, for: 1s}.`, more)},
+	}
 }
 
 func anomalyTopics() []Topic {

@@ -1,6 +1,8 @@
 package clustertest
 
 import (
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -57,6 +59,36 @@ func losePower(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 	b.restart(t, b.n2)
 	if got := b.n2.Read(t, "beats"); got == "" {
 		t.Error("a kill without power loss emptied a file")
+	}
+	if disks, ok := b.Cluster.(cluster.DiskCalls); ok {
+		killInCall(t, b, disks)
+	}
+}
+
+// killInCall checks that a node goes away while its disk holds an fsync, which then has no effect.
+func killInCall(t *testing.T, b *bench, disks cluster.DiskCalls) {
+	ctx := t.Context()
+	if err := disks.TrapDiskCall(ctx, "n2", cluster.DiskTrap{Call: cluster.CallFsync, Files: "note"}); err != nil {
+		t.Fatal(err)
+	}
+	written := make(chan error, 1)
+	go func() { written <- b.n2.call("PUT", "/data/note", nil, "held", new(string)) }()
+	held := func() (bool, string) {
+		call, err := disks.HeldDiskCall(ctx, "n2")
+		return call.Name == cluster.CallFsync, fmt.Sprint(call, err)
+	}
+	Eventually(t, "the disk holds the fsync", time.Minute, held)
+	b.kill(t, b.n2)
+	if still, seen := held(); !still || <-written == nil {
+		t.Errorf("the fsync went on before the node was gone: %s", seen)
+	}
+	_, err := b.ChangeDisk(ctx, "n2", cluster.DiskChange{Do: cluster.LosePower})
+	if err = errors.Join(err, disks.TrapDiskCall(ctx, "n2", cluster.DiskTrap{})); err != nil {
+		t.Fatal(err)
+	}
+	b.restart(t, b.n2)
+	if got := b.n2.Read(t, "note"); got != "second" {
+		t.Errorf("the file has %q after a power loss before its fsync", got)
 	}
 }
 

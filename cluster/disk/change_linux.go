@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"math/rand/v2"
 	"os"
-	"path"
 	"path/filepath"
 	"strings"
 
@@ -20,8 +19,8 @@ func (d *Disk) Change(c cluster.DiskChange) (did string, err error) {
 	d.changing.Store(true)
 	defer d.changing.Store(false)
 	switch c.Do {
-	case cluster.LosePower:
-		did, err = d.losePower()
+	case cluster.LosePower, cluster.LosePowerTorn:
+		did, err = d.losePower(c)
 	case cluster.RestoreCopy:
 		did, err = d.restore()
 	case cluster.FlipBits, cluster.Truncate:
@@ -93,10 +92,8 @@ func (d *Disk) damage(c cluster.DiskChange) (string, error) {
 			return err
 		}
 		name := file[len(d.Data())+1:]
-		parts := strings.Split(name, "/")
-		end := parts[max(0, len(parts)-1-strings.Count(c.Files, "/")):]
-		if ok, err := path.Match(c.Files, path.Join(end...)); err != nil || !ok {
-			return err
+		if !matches(c.Files, name) {
+			return nil
 		}
 		content, err := os.ReadFile(file)
 		if err != nil {

@@ -53,6 +53,7 @@ type Disk struct {
 	dirty   map[uint64]*edits // contents since the last fsync, by inode
 	broken  error             // why saved is not what it should be
 
+	calls    calls
 	fault    atomic.Pointer[cluster.DiskFault]
 	used     atomic.Bool // something was written to the data
 	changing atomic.Bool // Change is at work, which the fault must not hinder
@@ -238,11 +239,15 @@ func (l loss) String() string {
 
 // losePower removes what was not fsynced. To prove the loss, it writes a file without fsync, and
 // checks that this file is gone, and that an older one with fsync is there.
-func (d *Disk) losePower() (lost string, err error) {
+func (d *Disk) losePower(c cluster.DiskChange) (lost string, err error) {
 	if !d.used.Load() {
 		return "", errUnused
 	}
-	loss, err := d.unsaved()
+	if c.Do == cluster.LosePowerTorn {
+		lost, err = d.tear(c.Seed)
+	} else {
+		lost, err = d.unsaved()
+	}
 	if err == nil {
 		err = apart(func() error { return os.WriteFile(filepath.Join(d.point, unsyncedFile), nil, 0o600) })
 	}
@@ -258,7 +263,7 @@ func (d *Disk) losePower() (lost string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return loss.String(), nil
+	return lost, nil
 }
 
 // returnTo replaces the content of the disk.
@@ -284,8 +289,8 @@ func (d *Disk) proveLoss() error {
 	return nil
 }
 
-// unsaved counts what a power loss would destroy now.
-func (d *Disk) unsaved() (loss, error) {
+// unsaved describes what a power loss would destroy now.
+func (d *Disk) unsaved() (string, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	lost := loss{names: len(d.changes)}
@@ -303,5 +308,5 @@ func (d *Disk) unsaved() (loss, error) {
 		}
 		return nil
 	})
-	return lost, err
+	return lost.String(), err
 }

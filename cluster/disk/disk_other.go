@@ -28,4 +28,7 @@ func (*Disk) Copy() error                                       { return errLinu
 func (*Disk) Change(cluster.DiskChange) (did string, err error) { return "", errLinux }
 func (*Disk) Fail(cluster.DiskFault)                            {}
 func (*Disk) Test() (cluster.DiskTest, error)                   { return cluster.DiskTest{}, errLinux }
+func (*Disk) Trap(cluster.DiskTrap)                             {}
+func (*Disk) Held() cluster.DiskCall                            { return cluster.DiskCall{} }
+func (*Disk) Count() map[string]int                             { return nil }
 func (*Disk) Close() error                                      { return nil }

@@ -19,8 +19,6 @@ import (
 
 // The tests in this file are the table in docs/faults.md.
 
-const pageSize = 4096
-
 func must(t *testing.T, errs ...error) {
 	t.Helper()
 	if err := errors.Join(errs...); err != nil {

@@ -12,6 +12,8 @@ import (
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"golang.org/x/sys/unix"
+
+	"schism/cluster"
 )
 
 // node is a file or directory. Its methods change the live copy as a LoopbackNode does, and note
@@ -100,20 +102,30 @@ func (n *node) Link(
 
 // Unlink implements fs.NodeUnlinker.
 func (n *node) Unlink(ctx context.Context, name string) syscall.Errno {
-	return n.disk.change(0, func() (change, syscall.Errno) {
-		return removed(n.within(name)), n.LoopbackNode.Unlink(ctx, name)
-	})
+	return n.remove(ctx, name, n.LoopbackNode.Unlink)
 }
 
 // Rmdir implements fs.NodeRmdirer.
 func (n *node) Rmdir(ctx context.Context, name string) syscall.Errno {
-	return n.disk.change(0, func() (change, syscall.Errno) {
-		return removed(n.within(name)), n.LoopbackNode.Rmdir(ctx, name)
+	return n.remove(ctx, name, n.LoopbackNode.Rmdir)
+}
+
+func (n *node) remove(ctx context.Context, name string, do func(context.Context, string) syscall.Errno) syscall.Errno {
+	return n.disk.call(ctx, cluster.CallUnlink, n.within(name), "", func() syscall.Errno {
+		return n.disk.change(0, func() (change, syscall.Errno) { return removed(n.within(name)), do(ctx, name) })
 	})
 }
 
 // Rename implements fs.NodeRenamer.
 func (n *node) Rename(
+	ctx context.Context, name string, folder fusefs.InodeEmbedder, newName string, flags uint32,
+) syscall.Errno {
+	return n.disk.call(ctx, cluster.CallRename, n.within(name), folder.(*node).within(newName), func() syscall.Errno {
+		return n.rename(ctx, name, folder, newName, flags)
+	})
+}
+
+func (n *node) rename(
 	ctx context.Context, name string, folder fusefs.InodeEmbedder, newName string, flags uint32,
 ) syscall.Errno {
 	return n.disk.change(0, func() (change, syscall.Errno) {
@@ -128,6 +140,16 @@ func (n *node) Rename(
 func (n *node) Setattr(
 	ctx context.Context, f fusefs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut,
 ) syscall.Errno {
+	set := func() syscall.Errno { return n.setattr(ctx, f, in, out) }
+	if _, resizes := in.GetSize(); resizes {
+		return n.disk.call(ctx, cluster.CallTruncate, n.Path(nil), "", set)
+	}
+	return set()
+}
+
+func (n *node) setattr(
+	ctx context.Context, f fusefs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut,
+) syscall.Errno {
 	return n.disk.change(0, func() (change, syscall.Errno) {
 		if f, ok := f.(*file); ok {
 			if errno := f.LoopbackFile.Setattr(ctx, in, out); errno != 0 {
@@ -140,6 +162,7 @@ func (n *node) Setattr(
 		if size, resized := in.GetSize(); resized {
 			e := n.disk.edit(n)
 			e.shortest = min(e.shortest, int64(size))
+			e.resize(size)
 		} else {
 			attributes |= fuse.FATTR_MTIME // otherwise the time is saved with the content
 		}
@@ -207,8 +230,8 @@ func (n *node) Tmpfile(
 }
 
 // Fsync implements fs.NodeFsyncer, for files and directories.
-func (n *node) Fsync(_ context.Context, f fusefs.FileHandle, _ uint32) syscall.Errno {
-	return n.disk.sync(n, f)
+func (n *node) Fsync(ctx context.Context, f fusefs.FileHandle, _ uint32) syscall.Errno {
+	return n.disk.call(ctx, cluster.CallFsync, n.Path(nil), "", func() syscall.Errno { return n.disk.sync(n, f) })
 }
 
 // OpendirHandle implements fs.NodeOpendirHandler. It hides the handle's Fsyncdir, which go-fuse
@@ -270,9 +293,16 @@ func (f *file) Writev(ctx context.Context, data [][]byte, offset int64) (written
 // Allocate implements fs.FileAllocater.
 func (f *file) Allocate(ctx context.Context, offset, size uint64, mode uint32) syscall.Errno {
 	zeroes := mode&(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_ZERO_RANGE) != 0
-	return f.write(offset, int(size), zeroes, func() syscall.Errno {
+	errno := f.write(offset, int(size), zeroes, func() syscall.Errno {
 		return f.LoopbackFile.Allocate(ctx, offset, size, mode)
 	})
+	var now fuse.AttrOut
+	if d := f.node.disk; errno == 0 && f.Getattr(ctx, &now) == 0 {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.edit(f.node).resize(now.Size)
+	}
+	return errno
 }
 
 // write executes do, which allocates a part of the file and may fill it. A full disk can change

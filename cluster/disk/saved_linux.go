@@ -24,6 +24,11 @@ const chunkSize = 16 << 10
 type edits struct {
 	chunks   map[uint64]struct{} // the parts that were written, by their number
 	shortest int64               // the least size that the file was cut to
+
+	// For a torn power loss:
+	resized bool                // by a truncate or an fallocate
+	size    int64               // after the last of these
+	early   map[uint64]struct{} // the chunks that were written before it
 }
 
 // change repeats a change of names or attributes in the copy of the disk at root.
@@ -64,10 +69,7 @@ func (e *edits) mark(from, to uint64) {
 func (d *Disk) save(n *node, f fusefs.FileHandle) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, c := range d.changes {
-		d.broken = errors.Join(d.broken, c(d.saved))
-	}
-	d.changes = nil
+	d.saveChanges()
 	ino := n.StableAttr().Ino
 	dirty := d.dirty[ino]
 	delete(d.dirty, ino)
@@ -81,8 +83,30 @@ func (d *Disk) save(n *node, f fusefs.FileHandle) {
 	}
 }
 
+func (d *Disk) saveChanges() {
+	for _, c := range d.changes {
+		d.broken = errors.Join(d.broken, c(d.saved))
+	}
+	d.changes = nil
+}
+
+// part is some of the content of a file.
+type part struct {
+	offsets []int64
+	unit    int   // how many bytes begin at each offset
+	size    int64 // where the file ends at the latest
+}
+
 // copy repeats the edits of the file from in the file to.
-func (e *edits) copy(to, from string) (err error) {
+func (e *edits) copy(to, from string) error {
+	all := part{unit: chunkSize, size: math.MaxInt64}
+	for i := range e.chunks {
+		all.offsets = append(all.offsets, int64(i)*chunkSize)
+	}
+	return e.copyPart(to, from, all)
+}
+
+func (e *edits) copyPart(to, from string, p part) (err error) {
 	in, err := os.Open(from)
 	if err != nil {
 		return err
@@ -105,16 +129,17 @@ func (e *edits) copy(to, from string) (err error) {
 	if e.shortest < about.Size() {
 		err = out.Truncate(e.shortest)
 	}
-	buffer := make([]byte, chunkSize)
-	for i := range e.chunks {
-		n, readErr := in.ReadAt(buffer, int64(i)*chunkSize)
+	buffer := make([]byte, p.unit)
+	for _, at := range p.offsets {
+		n, readErr := in.ReadAt(buffer, at)
 		if readErr != nil && readErr != io.EOF {
 			err = errors.Join(err, readErr)
 		}
-		_, writeErr := out.WriteAt(buffer[:n], int64(i)*chunkSize)
+		_, writeErr := out.WriteAt(buffer[:n], at)
 		err = errors.Join(err, writeErr)
 	}
-	return errors.Join(err, out.Truncate(about.Size()), out.Close(), os.Chtimes(to, time.Time{}, about.ModTime()))
+	size := min(p.size, about.Size())
+	return errors.Join(err, out.Truncate(size), out.Close(), os.Chtimes(to, time.Time{}, about.ModTime()))
 }
 
 // made is the creation of an empty file, a directory, or a symbolic link if it has a target.

@@ -75,6 +75,33 @@ func (c *running) TestDisk(_ context.Context, node string) (cluster.DiskTest, er
 	return d.Test()
 }
 
+// TrapDiskCall implements cluster.DiskCalls.
+func (c *running) TrapDiskCall(_ context.Context, node string, t cluster.DiskTrap) error {
+	d, err := c.faultyDisk(node)
+	if err == nil {
+		d.Trap(t)
+	}
+	return err
+}
+
+// HeldDiskCall implements cluster.DiskCalls.
+func (c *running) HeldDiskCall(_ context.Context, node string) (cluster.DiskCall, error) {
+	d, err := c.faultyDisk(node)
+	if err != nil {
+		return cluster.DiskCall{}, err
+	}
+	return d.Held(), nil
+}
+
+// CountDiskCalls implements cluster.DiskCalls.
+func (c *running) CountDiskCalls(_ context.Context, node string) (map[string]int, error) {
+	d, err := c.faultyDisk(node)
+	if err != nil {
+		return nil, err
+	}
+	return d.Count(), nil
+}
+
 func (c *running) faultyDisk(node string) (*disk.Disk, error) {
 	n, err := c.open(node)
 	if err == nil && n.disk == nil {

@@ -34,6 +34,7 @@ type running struct {
 	doors    map[netip.AddrPort]door
 	detours  detours
 	commands usage
+	starts   sync.Map // by node: a function that ends the wait of its last start
 
 	closing sync.Mutex
 	closed  bool
@@ -57,7 +58,10 @@ func (c *running) StartNode(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
-	err = n.start(ctx, n.settled)
+	waiting, hurry := context.WithCancel(ctx)
+	defer hurry()
+	c.starts.Store(node, hurry)
+	err = n.start(ctx, func(_ context.Context, p *proc) error { return n.settled(waiting, p) })
 	if early := (*exitError)(nil); errors.As(err, &early) { // it is an exit like any later one
 		c.spec.Report(early.exit.Incident(node))
 	}
@@ -69,8 +73,19 @@ func (c *running) KillNode(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
+	c.hurry(node)
 	return n.kill(ctx)
 }
+
+// hurry ends the wait for a node that is starting, so that a fault can strike during its recovery.
+func (c *running) hurry(node string) {
+	if end, ok := c.starts.Load(node); ok {
+		end.(context.CancelFunc)()
+	}
+}
+
+// LogFile implements cluster.Logs.
+func (c *running) LogFile(node string) string { return c.spec.LogFile(node) }
 
 func (c *running) State(_ context.Context, node string) (cluster.State, error) {
 	n, err := c.find(node)
@@ -86,6 +101,7 @@ func (c *running) PauseNode(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
+	c.hurry(node)
 	return n.freeze(ctx, syscall.SIGSTOP, cluster.Paused)
 }
 

@@ -70,6 +70,9 @@ nemesis:
       - {until: leader, within: 20s}
       - {power-loss: leader, for: 300ms}
       - {until: leader, within: 20s}
+      - {until: {before: fsync, at: followers}, within: 20s, name: syncing}
+      - {torn-power-loss: nodes of syncing, for: 100ms}
+      - {until: leader, within: 20s}
       - kill: n3
         meanwhile:
           - {damage-files: {at: n3, files: "snapshot*", how: truncate}}

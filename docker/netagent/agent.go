@@ -57,6 +57,9 @@ type faultyDisk interface {
 	Change(cluster.DiskChange) (did string, err error)
 	Fail(cluster.DiskFault)
 	Test() (cluster.DiskTest, error)
+	Trap(cluster.DiskTrap)
+	Held() cluster.DiskCall
+	Count() map[string]int
 }
 
 // wallClocks are a wallclock.Clocks.
@@ -95,6 +98,7 @@ type agent struct {
 	stopped   bool
 	holdPoll  *time.Ticker // nil: what starts in the node may run
 	diskFault bool
+	diskTrap  bool
 	clockPoll *time.Ticker // nil: the clocks are right
 	silent    int          // ticks since the last line
 	eof       bool         // the input is closed: schism never comes back
@@ -222,7 +226,7 @@ func (a *agent) do(req Request) (answer Message, err error) {
 		err = a.setClocks(req.Clock)
 	case ReadClock:
 		answer.Clock, err = a.clocks.Read()
-	case SaveDisk, CopyDisk, ChangeDisk, FailDisk, TestDisk:
+	case SaveDisk, CopyDisk, ChangeDisk, FailDisk, TestDisk, TrapCall, HeldCall, CountCalls:
 		if a.disk == nil {
 			return answer, errors.New("no disk is mounted")
 		}
@@ -248,6 +252,13 @@ func (a *agent) doDisk(req Request) (answer Message, err error) {
 		var seen cluster.DiskTest
 		seen, err = a.disk.Test()
 		answer.DiskTest = &seen
+	case TrapCall:
+		a.disk.Trap(req.DiskTrap)
+		a.diskTrap = req.DiskTrap != cluster.DiskTrap{}
+	case HeldCall:
+		answer.DiskCall = a.disk.Held()
+	case CountCalls:
+		answer.DiskCalls = a.disk.Count()
 	}
 	return answer, err
 }
@@ -259,7 +270,7 @@ func (a *agent) heal() {
 		return
 	}
 	undone := Undone{Why: a.why(), Blocked: len(a.blocked), Impaired: a.impaired, Stopped: a.stopped,
-		Disk: a.diskFault, Clock: a.clockPoll != nil}
+		Disk: a.diskFault || a.diskTrap, Clock: a.clockPoll != nil}
 	if err := a.undo(); err != nil {
 		if !a.failed {
 			a.failed = true
@@ -272,6 +283,10 @@ func (a *agent) heal() {
 }
 
 func (a *agent) undo() error {
+	if a.diskTrap {
+		a.disk.Trap(cluster.DiskTrap{})
+		a.diskTrap = false
+	}
 	if a.stopped {
 		if err := a.resume(); err != nil {
 			return err

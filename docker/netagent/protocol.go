@@ -71,6 +71,12 @@ const (
 	FailDisk Action = "fail-disk"
 	// TestDisk writes to the disk: Message.DiskTest.
 	TestDisk Action = "test-disk"
+	// TrapCall gives the disk the trap in Request.DiskTrap.
+	TrapCall Action = "trap-call"
+	// HeldCall asks which call the trap holds: Message.DiskCall.
+	HeldCall Action = "held-call"
+	// CountCalls counts the calls to the disk since the last count: Message.DiskCalls.
+	CountCalls Action = "count-calls"
 	// SetClock gives the wall clocks of the node's processes the shift in Request.Clock.
 	SetClock Action = "set-clock"
 	// ReadClock reads these clocks: Message.Clock.
@@ -99,6 +105,7 @@ type Request struct {
 	Into       Place              `json:"into,omitzero"`
 	DiskFault  cluster.DiskFault  `json:"disk_fault,omitzero"`
 	DiskChange cluster.DiskChange `json:"disk_change,omitzero"`
+	DiskTrap   cluster.DiskTrap   `json:"disk_trap,omitzero"`
 	Clock      cluster.ClockShift `json:"clock,omitzero"`
 }
 
@@ -168,6 +175,8 @@ type Message struct {
 	Processes *Processes                  `json:"processes,omitempty"`
 	Did       string                      `json:"did,omitempty"` // what changed on the disk; for people
 	DiskTest  *cluster.DiskTest           `json:"disk_test,omitempty"`
+	DiskCall  cluster.DiskCall            `json:"disk_call,omitzero"`
+	DiskCalls map[string]int              `json:"disk_calls,omitempty"` // by their kind
 
 	Clock []cluster.ClockReading `json:"clock,omitempty"` // of each process
 }
@@ -183,7 +192,7 @@ type Undone struct {
 	Blocked  int    `json:"blocked"`         // number of blocked addresses
 	Impaired int    `json:"impaired"`        // number of impaired addresses
 	Stopped  bool   `json:"stopped"`         // the node's processes were stopped
-	Disk     bool   `json:"disk,omitempty"`  // the disk had a fault
+	Disk     bool   `json:"disk,omitempty"`  // the disk had a fault or a trap
 	Clock    bool   `json:"clock,omitempty"` // the wall clock was wrong
 }
 

@@ -69,18 +69,18 @@ func TestPowerLosses(t *testing.T) {
 			if !c.durable {
 				rounds /= 10
 			}
-			m := &machine{t: t, disk: mount(t)}
+			m := &machine{t: t, disk: mount(t), tears: c.durable}
 			m.db = c.open(t, m.disk.Data())
 			m.run(rounds)
 			if c.durable != (m.lost == 0) {
 				t.Errorf("%d of %d acknowledged writes were lost", m.lost, m.acknowledged)
 			}
-			fmt.Fprintf(&table, "| %s | %d | %d | %d | %d | %.0f s |\n",
-				c.name, rounds, m.interrupted, m.acknowledged, m.lost, time.Since(began).Seconds())
+			fmt.Fprintf(&table, "| %s | %d | %d | %d | %d | %d | %.0f s |\n",
+				c.name, rounds, m.cut, m.interrupted, m.acknowledged, m.lost, time.Since(began).Seconds())
 		})
 	}
-	fmt.Print("| database | power losses | more during recovery | acknowledged | lost | time |\n",
-		"|---|---|---|---|---|---|\n", table.String())
+	fmt.Print("| database | power losses | torn | more during recovery | acknowledged | lost | time |\n",
+		"|---|---|---|---|---|---|---|\n", table.String())
 }
 
 func must(t *testing.T, err error) {
@@ -111,17 +111,21 @@ func mount(t *testing.T) *disk.Disk {
 // machine runs a database, and cuts its power as a run does: it kills the processes, and then
 // changes the disk.
 type machine struct {
-	t    *testing.T
-	disk *disk.Disk
-	db   database
+	t     *testing.T
+	disk  *disk.Disk
+	db    database
+	tears bool // every other loss comes before an fsync, and keeps a part of what was not fsynced
+	torn  bool // the current one
 
 	last                            int // the newest write that was acknowledged or read
 	acknowledged, lost, interrupted int
+	cut                             int // torn losses that removed something
 }
 
 func (m *machine) run(rounds int) {
 	for round := range rounds {
 		began := time.Now()
+		m.torn = m.tears && round%2 == 1
 		kill := m.start()
 		m.check()
 		recovery := time.Since(began)
@@ -164,8 +168,25 @@ func (m *machine) start() (kill func()) {
 }
 
 func (m *machine) losePower() {
-	_, err := m.disk.Change(cluster.DiskChange{Do: cluster.LosePower})
+	change := cluster.DiskChange{Do: cluster.LosePower}
+	if m.torn {
+		change = cluster.DiskChange{Do: cluster.LosePowerTorn, Seed: rand.Uint64()}
+	}
+	lost, err := m.disk.Change(change)
 	must(m.t, err)
+	if m.torn && lost != "nothing" {
+		m.cut++
+	}
+}
+
+// atFsync calls kill while the disk holds an fsync.
+func (m *machine) atFsync(kill func()) {
+	m.disk.Trap(cluster.DiskTrap{Call: cluster.CallFsync})
+	defer m.disk.Trap(cluster.DiskTrap{})
+	for began := time.Now(); m.disk.Held().Name == "" && time.Since(began) < 10*time.Second; {
+		time.Sleep(time.Millisecond)
+	}
+	kill()
 }
 
 // writeUntil kills the program after some writes: either just after an acknowledgement, or at any
@@ -183,15 +204,18 @@ func (m *machine) writeUntil(kill func()) {
 	for range count {
 		must(m.t, write())
 	}
-	if rand.N(2) == 0 {
+	if !m.torn && rand.N(2) == 0 {
 		kill()
 		return
 	}
 	var due atomic.Bool
 	killed := make(chan struct{})
 	time.AfterFunc(rand.N(3*time.Since(began)/time.Duration(count)), func() {
-		due.Store(true)
-		kill()
+		if due.Store(true); m.torn {
+			m.atFsync(kill)
+		} else {
+			kill()
+		}
 		close(killed)
 	})
 	var err error

@@ -1,0 +1,155 @@
+package disk
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/hanwen/go-fuse/v2/fuse"
+
+	"schism/cluster"
+	"schism/internal/logline"
+)
+
+// calls counts the calls of programs, and holds them at a trap.
+type calls struct {
+	mu     sync.Mutex
+	trap   cluster.DiskTrap
+	caught *hold          // nil: the trap has caught nothing yet
+	counts map[string]int // by the kind of the call
+}
+
+// hold is a trap that has caught a call.
+type hold struct {
+	call    cluster.DiskCall
+	over    context.Context // ends when the calls go on
+	release context.CancelFunc
+}
+
+// These limit the counts, so that they fit into one message of an agent.
+const mostKinds, longestKind = 100, 200
+
+// Trap holds the next call that fits t, and all calls after it. It releases what an earlier trap
+// holds.
+func (d *Disk) Trap(t cluster.DiskTrap) {
+	c := &d.calls
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.caught != nil {
+		c.caught.release()
+	}
+	c.trap, c.caught = t, nil
+}
+
+// Held returns the call that the trap has caught, unless it has let the calls go on.
+func (d *Disk) Held() cluster.DiskCall {
+	c := &d.calls
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.caught == nil || c.caught.over.Err() != nil {
+		return cluster.DiskCall{}
+	}
+	return c.caught.call
+}
+
+// Count counts the calls since the last count, by their kind.
+func (d *Disk) Count() (counts map[string]int) {
+	c := &d.calls
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	counts, c.counts = c.counts, nil
+	return counts
+}
+
+// call executes do, which is a call of a program. Its paths are relative to the root of the disk.
+//
+// A trap after a call also holds it before, and executes it when its process is killed. The process
+// cannot see the difference. But its other threads could see a rename that the disk has done and
+// the kernel does not know of.
+func (d *Disk) call(ctx context.Context, name, file, to string, do func() syscall.Errno) syscall.Errno {
+	call := cluster.DiskCall{Name: name, File: inData(file), To: inData(to)}
+	if call.File == "" || d.changing.Load() {
+		return do()
+	}
+	if h, after := d.calls.arrive(call); h != nil && h.killed(ctx) && !after {
+		return syscall.EINTR
+	}
+	return do()
+}
+
+// inData returns a path relative to the data directory, or "" if it is outside.
+func inData(file string) string {
+	if rest, ok := strings.CutPrefix(file+"/", "data/"); ok {
+		return path.Clean(rest)
+	}
+	return ""
+}
+
+// arrive counts a call, and returns what holds it, or nil. after means that it must take effect.
+func (c *calls) arrive(call cluster.DiskCall) (h *hold, after bool) {
+	kind := call.Name + " " + logline.Glob(call.File)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.counts == nil {
+		c.counts = make(map[string]int)
+	}
+	if c.counts[kind] > 0 || len(c.counts) < mostKinds && len(kind) <= longestKind {
+		c.counts[kind]++
+	}
+	t := c.trap
+	if c.caught != nil || t.Call != call.Name ||
+		t.Files != "" && !matches(t.Files, call.File) && (call.To == "" || !matches(t.Files, call.To)) {
+		return c.caught, false
+	}
+	c.caught = &hold{call: call}
+	c.caught.over, c.caught.release = context.WithTimeout(context.Background(), cluster.LongestHold)
+	return c.caught, t.After
+}
+
+// matches reports whether the end of a path fits a pattern.
+func matches(pattern, file string) bool {
+	parts := strings.Split(file, "/")
+	end := parts[max(0, len(parts)-1-strings.Count(pattern, "/")):]
+	ok, _ := path.Match(pattern, path.Join(end...)) // a wrong pattern matches nothing
+	return ok
+}
+
+// killed waits until the hold is over, or until the caller is killed.
+//
+// A thread cannot end before its call has an answer. The kernel does send an interrupt, but only
+// for the first signal of any kind. So killed looks at the thread itself.
+func (h *hold) killed(ctx context.Context) bool {
+	caller, _ := fuse.FromContext(ctx)
+	poll := time.NewTicker(2 * time.Millisecond)
+	defer poll.Stop()
+	for h.over.Err() == nil {
+		select {
+		case <-h.over.Done():
+		case <-poll.C:
+		}
+		if caller != nil && dying(caller.Pid) {
+			return true
+		}
+	}
+	return false
+}
+
+var pendingSignals = regexp.MustCompile(`(?m)^(?:SigPnd|ShdPnd):\s*[0-9a-f]*([0-9a-f]{8})$`)
+
+// dying reports whether a thread has got SIGKILL.
+func dying(thread uint32) bool {
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread)) // without it, the hold ends at its limit
+	for _, m := range pendingSignals.FindAllSubmatch(status, -1) {
+		if set, _ := strconv.ParseUint(string(m[1]), 16, 32); set&(1<<(syscall.SIGKILL-1)) != 0 {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,129 @@
+package disk
+
+import (
+	"bytes"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"schism/cluster"
+)
+
+// trapped runs a script on a disk until a trap holds one of its calls.
+func trapped(t *testing.T, d *Disk, trap cluster.DiskTrap, script string) *exec.Cmd {
+	t.Helper()
+	d.Trap(trap)
+	cmd := exec.Command("sh", "-ec", `cd "$0"; `+script, d.Data()) // not with cmd.Dir: see Disk
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	for began := time.Now(); d.Held() == (cluster.DiskCall{}); time.Sleep(time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			t.Fatalf("%+v has caught no call of %s", trap, script)
+		}
+	}
+	return cmd
+}
+
+func textOf(d *Disk, name string) string {
+	text, err := os.ReadFile(filepath.Join(d.Data(), name))
+	if err != nil {
+		return "gone"
+	}
+	return string(text)
+}
+
+func TestTrap_Kill(t *testing.T) {
+	const prepare = "mkdir sub; printf old >sub/f; printf x >other; sync other sub/f; "
+	for _, c := range []struct{ call, script, held, after string }{
+		{"fsync", "printf new 1<>sub/f; exec sync other sub/f", "fsync of sub/f", "new"},
+		{"rename", "exec mv other sub/f", "rename of other to sub/f", "x"},
+		{"truncate", "exec truncate -s 1 other sub/f", "truncate of sub/f", "o"},
+		{"unlink", "exec rm other sub/f", "unlink of sub/f", "gone"},
+	} {
+		for after, want := range map[bool]string{false: "old", true: c.after} {
+			d := newDisk(t)
+			if out, err := exec.Command("sh", "-ec", `cd "$0"; `+prepare, d.Data()).CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+			cmd := trapped(t, d, cluster.DiskTrap{Call: c.call, Files: "s*/f", After: after}, c.script)
+			_ = cmd.Process.Signal(syscall.SIGCONT) // other signals do not end the hold
+			_, _ = cmd.Process.Kill(), cmd.Wait()
+			if got := d.Held().String(); got != c.held { // so it ended before the hold did
+				t.Errorf("the disk holds the %s, want the %s", got, c.held)
+			}
+			if d.Trap(cluster.DiskTrap{}); c.call == "fsync" {
+				losePower(t, d)
+			}
+			if got := textOf(d, "sub/f"); got != want {
+				t.Errorf("%s, after: %t: the file is %q, want %q", c.call, after, got, want)
+			}
+		}
+	}
+}
+
+func TestTrap_Release(t *testing.T) {
+	d := newDisk(t)
+	cmd := trapped(t, d, cluster.DiskTrap{Call: "rename"}, "printf x >a-1; mv a-1 b; sync . b")
+	if seen, err := d.Test(); err != nil || seen.Error != "" || d.Held().Name == "" {
+		t.Errorf("the test of the disk had to wait, or failed: %+v, %v", seen, err)
+	}
+	d.Trap(cluster.DiskTrap{})
+	if err := cmd.Wait(); err != nil || textOf(d, "b") != "x" {
+		t.Errorf("the script did not go on: %v", err)
+	}
+	if got, want := d.Count(), map[string]int{"rename a*": 1, "fsync .": 1, "fsync b": 1}; !maps.Equal(got, want) {
+		t.Errorf("counted %v, want %v", got, want)
+	}
+}
+
+// A torn power loss leaves each page old or new, and of appended data a beginning.
+func TestTear(t *testing.T) {
+	d := newDisk(t)
+	fill := func(c string, size int) []byte { return bytes.Repeat([]byte(c), size) }
+	write := func(name string, flags int, text []byte) {
+		f, err := os.OpenFile(filepath.Join(d.Data(), name), os.O_CREATE|os.O_WRONLY|flags, 0o644)
+		if err == nil {
+			defer f.Close()
+			_, err = f.Write(text)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	const old, more = 3*pageSize + 100, 5 * pageSize
+	mixed, cut := false, false
+	for seed := range uint64(6) {
+		for _, name := range []string{"in-place", "appended", "replaced"} {
+			write(name, os.O_TRUNC|os.O_SYNC, fill("o", old))
+		}
+		write("in-place", 0, fill("n", old))
+		write("appended", os.O_APPEND, fill("n", more))
+		write("replaced", os.O_TRUNC, fill("n", more))
+		if _, err := d.Change(cluster.DiskChange{Do: cluster.LosePowerTorn, Seed: seed}); err != nil {
+			t.Fatal(err)
+		}
+		got := []byte(textOf(d, "in-place"))
+		for at := 0; at < old; at += pageSize {
+			if page := got[at:min(at+pageSize, old)]; len(got) != old || len(bytes.Trim(page, string(page[:1]))) > 0 {
+				t.Errorf("seed %d: the page at %d of %d is neither old nor new", seed, at, len(got))
+			}
+		}
+		mixed = mixed || bytes.Contains(got, []byte("on"))
+		got = []byte(textOf(d, "appended"))
+		if len(got) < old || !bytes.HasPrefix(append(fill("o", old), fill("n", more)...), got) {
+			t.Errorf("seed %d: the %d bytes of the log are not its beginning", seed, len(got))
+		}
+		cut = cut || old < len(got) && len(got) < old+more
+		if got = []byte(textOf(d, "replaced")); !bytes.HasPrefix(fill("n", more), got) {
+			t.Errorf("seed %d: the truncated file has old content", seed)
+		}
+	}
+	if !mixed || !cut {
+		t.Errorf("a file had old and new pages: %t; a log was cut: %t", mixed, cut)
+	}
+}

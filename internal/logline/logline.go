@@ -1,0 +1,112 @@
+// Package logline sorts the lines of logs into kinds. Two lines are of one kind if they differ only
+// in numbers, names, addresses, times and hashes: most likely, one statement has printed both.
+package logline
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// Wildcard stands in a kind for all that was masked.
+const Wildcard = "*"
+
+// longest limits a kind, in bytes. The message of a line comes before its details.
+const longest = 160
+
+var (
+	colour = regexp.MustCompile("\x1b\\[[0-9;]*[A-Za-z]")
+	word   = regexp.MustCompile(`[\pL\pN]+`)
+	// wildcards matches masked words with nothing but signs between them, such as a time or a list.
+	wildcards = regexp.MustCompile(`-?\*(?:[^\pL\pN*]*\*)*`)
+	numbered  = regexp.MustCompile(`^(\pL{3,})\d+$`)
+	calendar  = strings.Fields("Mon Tue Wed Thu Fri Sat Sun Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec AM PM")
+)
+
+// Clean returns a line as a terminal shows it: without colours and without its line break.
+func Clean(line string) string {
+	if strings.Contains(line, "\x1b") {
+		line = colour.ReplaceAllString(line, "")
+	}
+	return strings.TrimRight(line, "\r\n")
+}
+
+// Kind masks what varies in a line or in the name of a file: "n2 leads in term 7" is of the kind
+// "* leads in term *". It also masks the given names, such as those of nodes.
+func Kind(line string, names ...string) string {
+	line = line[:min(len(line), 4*longest)]
+	for _, name := range names {
+		line = withoutName(line, name)
+	}
+	line = strings.Map(func(r rune) rune {
+		if r == unicode.ReplacementChar || unicode.IsControl(r) {
+			return '*'
+		}
+		return r
+	}, line)
+	kind := wildcards.ReplaceAllString(word.ReplaceAllStringFunc(line, mask), Wildcard)
+	if len(kind) > longest {
+		kind = strings.ToValidUTF8(kind[:longest], "") + Wildcard
+	}
+	return strings.TrimSpace(kind)
+}
+
+// withoutName masks a name wherever it is not part of a longer word.
+func withoutName(line, name string) string {
+	parts := strings.Split(line, name)
+	for i := 1; i < len(parts); i++ {
+		inWord := strings.TrimRightFunc(parts[i-1], unicode.IsLetter) != parts[i-1] ||
+			strings.TrimLeftFunc(parts[i], unicode.IsLetter) != parts[i]
+		if inWord {
+			parts[i] = name + parts[i]
+		} else {
+			parts[i] = Wildcard + parts[i]
+		}
+	}
+	return strings.Join(parts, "")
+}
+
+// mask returns a word, or a wildcard if the word is a value.
+func mask(word string) string {
+	hex := strings.Trim(word, "0123456789abcdefABCDEF") == ""
+	if strings.ContainsFunc(word, unicode.IsNumber) {
+		if m := numbered.FindStringSubmatch(word); m != nil && !hex {
+			return m[1] + Wildcard // segment12
+		}
+		return Wildcard
+	}
+	if hex && len(word) >= 8 || random(word) || slices.Contains(calendar, word) {
+		return Wildcard
+	}
+	return word
+}
+
+// random reports whether a word has more capitals than a name in a program would: "xKjWqPzb".
+func random(word string) bool {
+	capitals := 0
+	for _, r := range word {
+		if unicode.IsUpper(r) {
+			capitals++
+		}
+	}
+	return len(word) >= 8 && 3*capitals > len(word) && capitals < len(word)
+}
+
+// Pattern returns a regular expression that matches all lines of a kind.
+func Pattern(kind string) string {
+	parts := strings.Split(strings.Trim(kind, Wildcard+" "), Wildcard)
+	for i, part := range parts {
+		parts[i] = regexp.QuoteMeta(part)
+	}
+	return strings.Join(parts, ".*")
+}
+
+// Glob returns the kind of a path, as a pattern for path.Match.
+func Glob(path string, names ...string) string {
+	parts := strings.Split(strings.NewReplacer("[", Wildcard, `\`, Wildcard).Replace(path), "/")
+	for i, part := range parts {
+		parts[i] = Kind(part, names...)
+	}
+	return strings.Join(parts, "/")
+}

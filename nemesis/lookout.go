@@ -1,0 +1,109 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"schism/cluster"
+	"schism/configs/strictyaml"
+	"schism/internal/logline"
+)
+
+// A lookout watches one node for a moment.
+type lookout interface {
+	// saw describes the moment if it has come: "before the fsync of wal". Otherwise it returns "".
+	saw(ctx context.Context) (string, error)
+	close(ctx context.Context) error
+}
+
+// How often lookouts are asked. A disk holds its call, but a node goes on after its line.
+const (
+	linePoll = time.Millisecond
+	callPoll = 5 * time.Millisecond
+)
+
+func (n *Nemesis) lookOut(ctx context.Context, m *Moment, node string) (lookout, error) {
+	if m.call() != "" {
+		return n.setTrap(ctx, m, node)
+	}
+	logs, ok := n.Env.Cluster.(cluster.Logs)
+	if !ok {
+		return nil, errors.New("this runtime does not show the logs of its nodes")
+	}
+	tail, err := logline.Follow(logs.LogFile(node))
+	if err != nil {
+		return nil, err
+	}
+	return &lineLookout{tail, node, regexp.MustCompile(m.Log)}, nil // check has compiled it
+}
+
+type lineLookout struct {
+	tail    *logline.Tail
+	node    string
+	pattern *regexp.Regexp
+}
+
+func (l *lineLookout) saw(context.Context) (string, error) {
+	const longest = 300
+	for line := range l.tail.Lines() {
+		if !l.pattern.MatchString(line) {
+			continue
+		}
+		if line = strictyaml.Mask(line); len(line) > longest {
+			line = line[:longest] + "…"
+		}
+		return fmt.Sprintf("after %s logged: %s", l.node, strings.ToValidUTF8(line, "")), nil
+	}
+	return "", nil
+}
+
+func (l *lineLookout) close(context.Context) error {
+	l.tail.Close()
+	return nil
+}
+
+type callLookout struct {
+	n     *Nemesis
+	disks cluster.DiskCalls
+	node  string
+	side  string // before or after
+}
+
+func (n *Nemesis) setTrap(ctx context.Context, m *Moment, node string) (lookout, error) {
+	disks, ok := n.Env.Cluster.(cluster.DiskCalls)
+	if !ok {
+		return nil, errors.New("this runtime cannot hold calls to disks")
+	}
+	if _, taken := n.trapped.LoadOrStore(node, true); taken {
+		return nil, fmt.Errorf("another step is waiting for a call of %s", node)
+	}
+	l := &callLookout{n, disks, node, "before"}
+	if m.After != "" {
+		l.side = "after"
+	}
+	trap := cluster.DiskTrap{Call: m.call(), Files: m.Files, After: m.After != ""}
+	if err := disks.TrapDiskCall(ctx, node, trap); err != nil {
+		return nil, errors.Join(err, l.close(ctx))
+	}
+	return l, nil
+}
+
+func (l *callLookout) saw(ctx context.Context) (string, error) {
+	call, err := l.disks.HeldDiskCall(ctx, l.node)
+	if err != nil || call == (cluster.DiskCall{}) {
+		return "", err
+	}
+	return fmt.Sprintf("%s the %s at %s", l.side, strictyaml.Mask(call.String()), l.node), nil
+}
+
+// close lets the calls go on, even if the run has ended.
+func (l *callLookout) close(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoBound)
+	defer cancel()
+	defer l.n.trapped.Delete(l.node)
+	return l.disks.TrapDiskCall(ctx, l.node, cluster.DiskTrap{})
+}
