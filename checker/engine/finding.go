@@ -17,13 +17,15 @@ type Finding struct {
 	Ops     []*history.Operation // the operations that prove it, in any order
 	Message string               // one sentence, without the title of the anomaly and without the full stop
 	Proof   string               // why no order explains it; empty: because no order fits these operations
+	Lost    int                  // how many values the key has lost, if the finding counts them
 }
 
 // Explain turns the findings of all keys into anomalies. If a key was judged invalid but has no
 // finding, two methods contradict each other, and the key becomes Unknown.
 func Explain(h *history.History, noun string, all []Key, guard *search.Guard, end time.Time) []checker.Anomaly {
 	findings := make([][]*Finding, len(all))
-	on := make(map[string]int) // name of an anomaly → number of keys that have it
+	on := make(map[string]int)   // name of an anomaly → number of keys that have it
+	lost := make(map[string]int) // name of an anomaly → number of values that all keys have lost
 	for i, k := range all {
 		j := k.State()
 		if j.Verdict == checker.Unknown {
@@ -32,6 +34,7 @@ func Explain(h *history.History, noun string, all []Key, guard *search.Guard, en
 		findings[i] = k.Explain(Budget{Guard: guard, Time: time.Until(end) / time.Duration(len(all)-i)})
 		for _, f := range findings[i] {
 			on[f.Name]++
+			lost[f.Name] += f.Lost
 		}
 		if len(findings[i]) > 0 {
 			j.Verdict = checker.Invalid
@@ -45,6 +48,9 @@ func Explain(h *history.History, noun string, all []Key, guard *search.Guard, en
 		for _, f := range findings[i] {
 			a := f.anomaly(h, noun)
 			a.Key, a.Extent = k.State().Name, checker.OnKeys(on[f.Name], len(all))
+			if lost[f.Name] > f.Lost { // the message counts only those of its key
+				a.Extent += ", which have lost " + checker.ShowCount(lost[f.Name], "value") + " together"
+			}
 			anomalies = append(anomalies, a)
 		}
 	}

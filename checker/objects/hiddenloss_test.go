@@ -95,6 +95,21 @@ func TestHiddenLoss(t *testing.T) {
 	}
 }
 
+// A message counts the values of its own key. The extent counts those of all keys.
+func TestQueue_LossesOfAllKeys(t *testing.T) {
+	ops := script(t, `
+		0 1 enqueue 1
+		2 3 enqueue 2
+		4 5 dequeue - null
+		6 7 enqueue 3
+		8 9 dequeue - null`)
+	ops[3].Key, ops[4].Key = "y", "y"
+	all := Queue(checker.Limits{}).Check(t.Context(), &history.History{Operations: ops}).Anomalies
+	if want := "on 2 keys of 2, which have lost 3 values together"; len(all) != 2 || all[0].Extent != want {
+		t.Errorf("got %+v, want two anomalies %s", all, want)
+	}
+}
+
 // TestQueue_Losses empties random queues at the end. Then the values that never came out are lost,
 // whatever else is wrong.
 func TestQueue_Losses(t *testing.T) {

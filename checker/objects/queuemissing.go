@@ -140,7 +140,7 @@ func (q *queueValues) lostBy(by int32, gone []int32) *finding {
 		return nil
 	}
 	f := q.goneValues(by, gone[:takers+1], q.unanswered[:takers])
-	if lost > 1 {
+	if f.Lost = lost; lost > 1 {
 		f.Message += fmt.Sprintf("; %d acknowledged values are lost", lost)
 	}
 	return f

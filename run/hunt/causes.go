@@ -116,7 +116,7 @@ func message(r *checker.Result, name string) string {
 	switch {
 	case len(all) == 0:
 		return strings.Join(r.Why, "; ")
-	case all[0].Extent != "":
+	case all[0].Extent != "" && all[0].Extent != checker.OnKeys(1, 1):
 		return all[0].Message + " Found " + all[0].Extent + "."
 	case len(all) > 1:
 		return fmt.Sprintf("%s Found %d times.", all[0].Message, len(all))
@@ -294,6 +294,6 @@ func faultTraits(s *small) (all []string) {
 // traits returns what a cause may need of a scenario: the effects of its faults, and the paths of
 // the unusual settings that the hunt chose.
 func (h *hunt) traits(s *small) []string {
-	usual := func(path string) bool { return !h.chooses(path) || !mayCause(path) }
+	usual := func(path string) bool { return !mayCause(path) || !h.free(path) }
 	return append(faultTraits(s), slices.DeleteFunc(droppable(s.doc()), usual)...)
 }

@@ -209,11 +209,17 @@ func droppable(doc *yaml.Node) (paths []string) {
 	return paths
 }
 
+// free reports whether a setting comes from the hunt, and not from the user.
+func (h *hunt) free(path string) bool {
+	given, err := h.given()
+	return h.chooses(path) || err == nil && !dimension{path: path}.decidedBy(given)
+}
+
 // mayCause reports whether a setting may be the cause of an anomaly. The others only change how
 // likely the clients are to see one.
 func mayCause(path string) bool {
-	return strings.Contains(path, ".") &&
-		!slices.Contains([]string{"workload.mix", "workload.watchers", "workload.timeout", "workload.once"}, path)
+	looks := []string{"mix", "watchers", "timeout", "once", "write-once"}
+	return strings.Contains(path, ".") && !slices.Contains(looks, strings.TrimPrefix(path, "workload."))
 }
 
 // fieldAt returns the value at a path, or nil.

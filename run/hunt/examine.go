@@ -46,7 +46,7 @@ func (h *hunt) examineAll(ctx context.Context) error {
 	for {
 		h.update(h.reassign)
 		f := h.next()
-		if f == nil || ctx.Err() != nil {
+		if f == nil || ended(ctx) {
 			return nil
 		}
 		err := h.examine(ctx, f)
@@ -111,15 +111,17 @@ func (h *hunt) underOtherName(ctx context.Context, f *Finding, now *small) (bool
 	return false, nil
 }
 
-// withWorkload returns a scenario with the workload of another one, but with its own length.
+// withWorkload returns a scenario with the workload and the checks of another one, but with its own
+// length.
 func withWorkload(s, other *small) (*scenario.Scenario, error) {
 	to, from := s.doc(), other.doc()
-	drop(to, "workload")
-	if workload := field(from, "workload"); workload != nil {
-		to.Content = append(to.Content, scalar("workload"), workload)
-		drop(workload, "stop")
+	for _, name := range []string{"workload", "checks", "limits"} {
+		if drop(to, name); field(from, name) != nil {
+			to.Content = append(to.Content, scalar(name), field(from, name))
+		}
 	}
 	put(to, "workload", "duration", s.s.Workload.Duration.String())
+	drop(field(to, "workload"), "stop")
 	if stop := s.s.Workload.Stop; stop != "" {
 		put(to, "workload", "stop", string(stop))
 	}

@@ -65,6 +65,7 @@ type hunt struct {
 	mu       sync.Mutex // guards the rest
 	state    *State
 	running  map[int]bool // by the number of the run
+	stopped  []int        // the next run of each group that has given its job away
 	doing    string       // what the examiner does
 	failures int          // runs of the search in a row without a verdict
 }
@@ -127,7 +128,7 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 // work searches, or examines findings if no other worker does so.
 func (h *hunt) work(ctx context.Context) (err error) {
 	wanted := func() bool { return !h.examining.Load() && h.next() != nil }
-	for ctx.Err() == nil && err == nil {
+	for !ended(ctx) && err == nil {
 		switch found := h.next() != nil; {
 		case found && h.o.StopOnAnomaly:
 			return nil
@@ -157,14 +158,14 @@ func (h *hunt) with(ctx context.Context, jobs int, do func() error) error {
 // catchUp lets a single job search until that has had more time than the repetitions.
 func (h *hunt) catchUp(ctx context.Context) (err error) {
 	done := func() bool { return h.ahead.Load() >= 0 }
-	for h.o.Jobs == 1 && !done() && ctx.Err() == nil && err == nil {
+	for h.o.Jobs == 1 && !done() && !ended(ctx) && err == nil {
 		err = h.runGroup(ctx, done)
 	}
 	return err
 }
 
-// runGroup runs the scenarios of one group, until one of them finds something, or the job is wanted
-// elsewhere. They use one cluster in turn, as long as no fault can have left something behind in it.
+// runGroup runs the scenarios of one group, until its job is wanted elsewhere. They use one cluster
+// in turn, as long as no fault can have left something behind in it.
 func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 	first := h.begin()
 	on := &reuse{dir: h.path(fmt.Sprintf("%s%d", clusters, first)), instead: h.o.Run.Start}
@@ -173,11 +174,12 @@ func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 			h.o.Say("! a cluster could not be removed: %v; `schism clean` tries again", err)
 		}
 	}
+	n := first
 	defer func() {
 		end()
-		err = errors.Join(err, h.over(first))
+		err = errors.Join(err, h.over(first, n))
 	}()
-	for n := first; n < first+groupSize && ctx.Err() == nil && (n == first || !wanted()); n++ {
+	for ; n <= lastOfGroup(first) && !ended(ctx) && (n == first || !wanted()); n++ {
 		s, err := h.choose(n)
 		if err != nil {
 			return err
@@ -187,16 +189,19 @@ func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 		if s.Nemesis.OnDisk() { // the disks of the old cluster cannot fail
 			end()
 		}
-		// After any other verdict, a fault may have stayed behind.
-		if r, err := h.search(ctx, n, s, on); r == nil || r.Verdict != checker.Valid && r.Verdict != checker.Vacuous {
+		r, err := h.search(ctx, n, s, on)
+		if err != nil {
 			return err
 		}
-		if lingers(s) {
+		// After any other verdict, a fault may have stayed behind.
+		if r == nil || r.Verdict != checker.Valid && r.Verdict != checker.Vacuous || lingers(s) {
 			end()
 		}
 	}
 	return nil
 }
+
+func lastOfGroup(n int) int { return (n + groupSize - 1) / groupSize * groupSize }
 
 // clusters begins the names of the folders of clusters that several runs use.
 const clusters = "cluster-"
@@ -208,7 +213,7 @@ func (h *hunt) search(ctx context.Context, n int, s *scenario.Scenario, on *reus
 	earlier, began := on.runs, time.Now()
 	r, err := h.once(ctx, s, h.runDir(n), on)
 	h.ahead.Add(int64(time.Since(began)))
-	if ctx.Err() != nil && !troubled(r) {
+	if ended(ctx) && !troubled(r) {
 		h.update(func() { h.state.Cut = n })
 		return nil, nil
 	}
@@ -243,30 +248,44 @@ func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *r
 	return h.play(ctx, s, dir, on)
 }
 
+// ended reports whether the hunt is over. A connection notices the deadline before ctx has ended.
+func ended(ctx context.Context) bool {
+	end, limited := ctx.Deadline()
+	return ctx.Err() != nil || limited && !time.Now().Before(end)
+}
+
 // troubled reports whether a run has seen something that an interrupt does not explain.
 func troubled(r *checker.Result) bool {
 	return r != nil && (r.Verdict == checker.Invalid || len(r.Incidents) > 0)
 }
 
-// begin returns the number of the first run of the next group.
+// begin returns the number of the next run: of a group that had to stop, or else of a new one. The
+// runs of a group differ in kind, so none of them may be left out.
 func (h *hunt) begin() (first int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	first = h.state.Runs + 1
-	h.state.Runs += groupSize
-	for n := first; n <= h.state.Runs; n++ {
+	if len(h.stopped) > 0 {
+		first, h.stopped = h.stopped[0], h.stopped[1:]
+	} else {
+		first = h.state.Runs + 1
+		h.state.Runs = lastOfGroup(first)
+	}
+	for n := first; n <= lastOfGroup(first); n++ {
 		h.running[n] = true
 	}
 	return first
 }
 
-// over ends a group. Until then all its runs keep their directories: a later one may need them to
-// explain its finding.
-func (h *hunt) over(first int) error {
+// over stops a group before its next run. Until then all its runs keep their directories: a later
+// one may need them to explain its finding.
+func (h *hunt) over(first, next int) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for n := range groupSize {
-		delete(h.running, first+n)
+	for n := first; n <= lastOfGroup(first); n++ {
+		delete(h.running, n)
+	}
+	if next <= lastOfGroup(first) {
+		h.stopped = append(h.stopped, next)
 	}
 	return h.tidy()
 }

@@ -73,7 +73,7 @@ func (f *Finding) Often() string {
 	case !f.Examined && cameBack:
 		return fmt.Sprintf("%d of %d runs of its scenario find it. The hunt has not finished the smallest scenario "+
 			"and its control.", f.Failed, f.Of)
-	case !f.Examined:
+	case !f.Examined || f.Of == 0:
 		return fmt.Sprintf("Found after %v, and not repeated yet.%s", f.After.Round(time.Second), f.earlier())
 	case !cameBack && len(f.Runs) > 1:
 		return fmt.Sprintf("Seen in %s, but %d runs of its scenario did not find it.%s", showRuns(f.Runs), f.Of,

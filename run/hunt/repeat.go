@@ -55,7 +55,7 @@ func (h *hunt) repeat(
 			return t, err
 		}
 		results := h.together(ctx, s, min(h.width(), more(t)))
-		if ctx.Err() != nil {
+		if ended(ctx) {
 			return t, errOver
 		}
 		for i, r := range results {
@@ -98,7 +98,7 @@ func (h *hunt) together(ctx context.Context, s *scenario.Scenario, times int) []
 	for i := range results {
 		all.Go(func() {
 			var err error
-			if results[i], err = h.once(ctx, s, h.trialDir(i), nil); err != nil && ctx.Err() == nil {
+			if results[i], err = h.once(ctx, s, h.trialDir(i), nil); err != nil && !ended(ctx) {
 				h.o.Say("! a repetition has no verdict: %v", err)
 			}
 		})

@@ -40,11 +40,12 @@ func (h *hunt) load(ctx context.Context, state *State) error {
 		h.upgrade(f)
 	}
 	for _, n := range runs {
-		state.Runs = max(state.Runs, (n+groupSize-1)/groupSize*groupSize)
+		state.Runs = max(state.Runs, lastOfGroup(n))
 		h.recover(ctx, n)
 	}
 	for _, f := range state.Findings {
 		if !exists(h.file(f)) {
+			f.Examined = f.Examined && f.Of > 0 // a full disk may have prevented that
 			h.writeFirst(f)
 		}
 	}

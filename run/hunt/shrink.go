@@ -116,7 +116,7 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 func (h *hunt) smaller(ctx context.Context, f *Finding, now *small) (*small, error) {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
-	candidates := changes(now, h.chooses)
+	candidates := changes(now, h.free)
 	if f.Stage == shrinkingFaults {
 		candidates = apply(now, fewerFaults)
 	}
