@@ -102,6 +102,8 @@ func TestRun_Moments(t *testing.T) {
 			proof: "1 of 1 processes gone"},
 		"it ends a fault": {steps: "{kill: n1, until: {log: elected}, within: 2s}, {kill: n2}", kill: "n2 at 1.501s",
 			proof: "1 of 1 processes gone"},
+		"inside a fault": {steps: "{pause: n1, meanwhile: [{until: {log: elected}, within: 1s}, {kill: n1}]}", kill: "n1",
+			proof: "!at its end: n1 not paused"},
 		"during a restart": {steps: "{kill: n1, name: k, meanwhile: [{end: k, until: {log: recovering}" + kill + "]}",
 			kill: "n1 at 1.00", proof: "after n1 logged: recovering"},
 		"a call": {steps: "{until: {after: fsync}" + kill, kill: "n5 at 1.505s",

@@ -36,7 +36,7 @@ func (r *round) awaitMoment(ctx context.Context, step Step, random *rand.Rand) e
 	if err := w.begin(ctx, &step); err != nil {
 		return err
 	}
-	if l := r.around[step.End]; l != nil {
+	if l := r.around[step.End]; step.End != "" {
 		if err := l.ending.Wait(); err != nil {
 			return err
 		}
