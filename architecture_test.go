@@ -26,11 +26,14 @@ var imports = []struct {
 	{"schism/internal/nodeset", []string{}},
 	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
 	{"schism/internal/waiting", []string{}},
+	{"schism/internal/netns", []string{"schism/cluster", "schism/cluster/disk", "schism/docker/mesh",
+		"schism/docker/netagent"}},
 	{"schism/history/...", []string{"schism/history"}},
 	{"schism/configs/...", []string{}},
 	{"schism/cluster", []string{}},
 	{"schism/cluster/templates", []string{"schism/cluster", "schism/configs/strictyaml"}},
 	{"schism/cluster/clustertest", []string{"schism/cluster/...", "schism/internal/testenv"}},
+	{"schism/cluster/process", []string{"schism/cluster/...", "schism/internal/netns"}},
 	{"schism/cluster/...", []string{"schism/cluster/...", "schism/internal/logline"}},
 	{"schism/docker/...", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/wallclock",
 		"schism/docker/...", "schism/internal/nodeset"}},
@@ -97,7 +100,7 @@ var imports = []struct {
 		"schism/clients/exec", "schism/cluster", "schism/workload", // to check a client program
 		"schism/history/importers",
 		"schism/docker", "schism/systems/compose", // to ask images and compose files for their ports
-		"schism/docker/netagent", "schism/kubernetes/...", "schism/targetnode",
+		"schism/docker/netagent", "schism/internal/netns", "schism/kubernetes/...", "schism/targetnode",
 		"schism/configs",            // the scenarios that come with the binary
 		"schism/configs/strictyaml", // to say what was meant instead
 	}},

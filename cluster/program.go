@@ -67,7 +67,7 @@ type Port struct {
 	// serve clients, which reach every node at all times.
 	Peer bool
 	// Number is for a program that always listens on the same port; 0: the runtime chooses, and
-	// View.Listen has the address. The process runtime cannot run such a program.
+	// View.Listen has the address. Child processes then need network namespaces.
 	Number int
 	// Numbers are the port's numbers by node, for a program that does not listen on the same one
 	// everywhere.
@@ -80,7 +80,7 @@ type Port struct {
 const ClientPort = "client"
 
 // View is the cluster as one node sees it: which addresses it binds, and at which it finds the
-// others. Under the process runtime the latter are proxies.
+// others. Under the process runtime the latter may be proxies.
 type View struct {
 	Node   string
 	Nodes  []string                     // all of them, in order
@@ -121,12 +121,6 @@ func (p Program) NeedsContainers() error {
 	}
 	if p.InContainer() {
 		return errors.New("the process runtime cannot run images, only binaries")
-	}
-	for _, port := range p.Ports {
-		if port.Number != 0 {
-			return fmt.Errorf("all nodes of the process runtime share 127.0.0.1, so they cannot all listen on port %d (%s)",
-				port.Number, port.Name)
-		}
 	}
 	return nil
 }

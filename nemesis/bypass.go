@@ -43,7 +43,8 @@ func (l *life) felt(ctx context.Context, probes string, atEnd bool) (bites bool,
 	l.bypass.found, seen = c.Bypass(strike.struckLinks(), lasted)
 	switch {
 	case l.bypass.found:
-		return false, probes + ", " + Bypassed + ": " + seen + ". Use `runtime: docker`, which has a real network"
+		return false, probes + ", " + Bypassed + ": " + seen + ". If the nodes have proxies, write " +
+			"`network: namespaces` under cluster (Linux). Else use `runtime: docker`"
 	case seen != "" && !atEnd:
 		return true, probes + "; " + seen
 	}

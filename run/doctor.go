@@ -76,6 +76,11 @@ func (d *Diagnosis) runtime(ctx context.Context, kind scenario.RuntimeKind, bina
 		d.Usable = append(d.Usable, kind.Name)
 	}
 	d.Findings = append(d.Findings, f)
+	if n, several := r.(networked); several {
+		f := Finding{Name: "network " + kind.Name}
+		f.Seen, f.Err = n.DescribeNetwork()
+		d.Findings = append(d.Findings, f)
+	}
 }
 
 // system says whether a system can run, without getting its image.

@@ -113,5 +113,10 @@ func RuntimeFor(ctx context.Context, s *scenario.Scenario, o Options) (cluster.R
 		}
 	}
 	r, _, err := chooseRuntime(ctx, s.Resolve(o.Runtime, 0).Cluster.Runtime, binary)
-	return r, err
+	return s.Fit(r), err
+}
+
+// networked is an optional interface of a runtime that has several networks.
+type networked interface {
+	DescribeNetwork() (string, error)
 }

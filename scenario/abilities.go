@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"schism/checker/judge"
+	"schism/cluster"
+	"schism/cluster/process"
 	"schism/configs/strictyaml"
 	"schism/nemesis"
 	"schism/systems"
@@ -43,16 +45,20 @@ func (s *Scenario) wayOut(missing, otherwise string) string {
 	return "write " + field + ": COMMAND under cluster, or " + otherwise
 }
 
-// checkRuntime reports a program that the runtime cannot run.
+// checkRuntime reports a program that the runtime or its network cannot run.
 func (s *Scenario) checkRuntime(d *strictyaml.Document) {
-	runtime, program := &s.Cluster.Runtime, s.Cluster.Options.Program("schism")
-	switch why := program.NeedsContainers(); {
-	case why == nil || *runtime != "process":
+	c, program := &s.Cluster, s.Cluster.Options.Program("schism")
+	fixed := slices.IndexFunc(program.Ports, func(p cluster.Port) bool { return p.Number != 0 })
+	switch names := networkNames(); {
+	case c.network != "" && !slices.Contains(names, c.network):
+		d.Errorf(strictyaml.DidYouMean(c.network, names), []any{&c.network, c}, "unknown network %q", c.network)
+	case c.Runtime != "process":
 	case program.InContainer():
-		d.Errorf("runtime: docker", []any{runtime, &s.Cluster}, "the system %s only runs in containers", s.Cluster.Name())
-	default:
-		d.Errorf("write runtime: docker, or let a binary take its ports from templates: ports: [client, peer]",
-			[]any{runtime, &s.Cluster}, "%v", why)
+		d.Errorf("runtime: docker", []any{&c.Runtime, c}, "the system %s only runs in containers", c.Name())
+	case c.network == process.Proxies && fixed >= 0:
+		d.Errorf("remove this line, or let the binary take its ports from templates: ports: [client, peer]",
+			[]any{&c.network, c}, "with proxies, all nodes share 127.0.0.1, so they cannot all listen on port %d",
+			program.Ports[fixed].Number)
 	}
 }
 

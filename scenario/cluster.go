@@ -26,6 +26,8 @@ type ClusterSpec struct {
 	System     string         // a name of Systems; empty: the scenario itself describes a program
 	Options    systems.System // its settings
 
+	network string // of child processes: one of networkNames, or empty
+
 	clientsAt nemesis.Group // the nodes that serve clients; none: all
 	dataAt    dataGroups    // the nodes that hold data; none: all
 
@@ -83,6 +85,8 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 			d.Unknown(f.Key, "field of a cluster with pods", podsFields)
 		case key == "runtime":
 			d.Value(f.Value, &c.Runtime)
+		case key == "network":
+			d.Value(f.Value, &c.network)
 		case key == "kubernetes":
 			selector = c.decodePlace(f.Value, d)
 		case key == "nodes" && !ofCompose:
@@ -168,7 +172,7 @@ func (c *ClusterSpec) program(own, system *yaml.Node, d *strictyaml.Document) {
 	}
 	if !given {
 		for _, f := range d.Fields(own) {
-			d.Unknown(f.Key, "field", append(sources, "runtime", "nodes", "system", "options"))
+			d.Unknown(f.Key, "field", append(sources, "runtime", "network", "nodes", "system", "options"))
 		}
 		return
 	}
@@ -194,13 +198,14 @@ func (c ClusterSpec) Name() string {
 func (c ClusterSpec) MarshalYAML() (any, error) {
 	head := struct {
 		Runtime    string           `yaml:"runtime"`
+		Network    string           `yaml:"network,omitempty"`
 		Kubernetes kubernetes.Place `yaml:"kubernetes,omitempty"`
 		Nodes      *int             `yaml:"nodes,omitempty"`
 		ClientsAt  []string         `yaml:"clients-at,flow,omitempty"`
 		DataAt     dataGroups       `yaml:"data-at,flow,omitempty"`
 		System     string           `yaml:"system,omitempty"`
 		Options    *systems.System  `yaml:"options,omitempty"`
-	}{Runtime: c.Runtime, Kubernetes: c.Kubernetes, ClientsAt: names(c.clientsAt), DataAt: c.dataAt}
+	}{Runtime: c.Runtime, Network: c.network, Kubernetes: c.Kubernetes, ClientsAt: names(c.clientsAt), DataAt: c.dataAt}
 	if _, external := c.external(); !external {
 		head.Nodes, head.System = &c.Nodes, c.System
 	}

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -9,6 +10,7 @@ import (
 	"schism/docker"
 	"schism/kubernetes"
 	"schism/kubernetes/remote"
+	"schism/nemesis"
 	"schism/systems"
 )
 
@@ -27,7 +29,7 @@ type RuntimeKind struct {
 func Runtimes() []RuntimeKind {
 	return []RuntimeKind{
 		{"docker", "containers on a Docker engine; iptables cuts links", true, newDocker},
-		{"process", "child processes on loopback; proxies cut links", false, newProcess},
+		{"process", "child processes; nftables or proxies cut links", false, newProcess},
 		{"kubernetes", "pods of a Kubernetes cluster; nftables cuts links", false, newKubernetes},
 	}
 }
@@ -43,7 +45,27 @@ func newKubernetes(binary string) (cluster.Runtime, error) {
 	return kubernetes.New(binary)
 }
 
-func newProcess(string) (cluster.Runtime, error) { return process.Runtime{}, nil }
+func newProcess(binary string) (cluster.Runtime, error) { return process.Runtime{Agent: binary}, nil }
+
+func networkNames() []string { return []string{"auto", process.Namespaces, process.Proxies} }
+
+// Fit returns the runtime with the settings that the scenario has for it: the network of child
+// processes.
+func (s *Scenario) Fit(r cluster.Runtime) cluster.Runtime {
+	children, ok := r.(process.Runtime)
+	if !ok {
+		return r
+	}
+	if network := s.Cluster.network; network != "" && network != "auto" {
+		children.Network = network
+	}
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if step.Fault != nil && step.Fault.Kind() == "loss" {
+			children.Network = cmp.Or(children.Network, process.Namespaces)
+		}
+	})
+	return children.For(s.Cluster.Options.Program(children.Agent), s.Nodes())
+}
 
 const AutoRuntime = "auto"
 
@@ -79,7 +101,7 @@ func (s *Scenario) Lacking() error {
 		if err != nil {
 			continue // its settings name no engine, which the run reports
 		}
-		if why := s.LackingOn(r); why != nil {
+		if why := s.LackingOn(s.Fit(r)); why != nil {
 			errs = append(errs, fmt.Errorf("not on the %s runtime: %w", kind.Name, why))
 		}
 	}

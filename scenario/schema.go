@@ -225,6 +225,7 @@ func (g *schemer) cluster() schema {
 	properties := g.structure(reflect.TypeFor[program.Settings]())["properties"].(schema)
 	maps.Copy(properties, schema{
 		"runtime":    enum(RuntimeNames()...),
+		"network":    enum(networkNames()...),
 		"kubernetes": g.place(),
 		"nodes":      schema{"type": "integer", "minimum": 1, "maximum": MaxNodes},
 		"system":     enum(systemNames()...),

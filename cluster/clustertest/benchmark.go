@@ -3,10 +3,22 @@ package clustertest
 import (
 	"context"
 	"slices"
+	"syscall"
 	"testing"
+	"time"
 
 	"schism/cluster"
 )
+
+// processorTime is that of this process and of its children that have ended. An engine is neither.
+func processorTime() (sum time.Duration) {
+	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
+		var used syscall.Rusage
+		_ = syscall.Getrusage(who, &used) // it fails only for bad arguments
+		sum += time.Duration(used.Utime.Nano() + used.Stime.Nano())
+	}
+	return sum
+}
 
 // Benchmark measures how long faults take with five nodes. A schedule in seconds only makes sense
 // if they take much less.
@@ -28,9 +40,11 @@ func Benchmark(b *testing.B, runtime cluster.Runtime) {
 		return c
 	}
 	b.Run("start and close", func(b *testing.B) {
+		before := processorTime()
 		for b.Loop() {
 			must(b, start(b).Close(b.Context()))
 		}
+		b.ReportMetric((processorTime()-before).Seconds()*1000/float64(b.N), "cpu-ms/op")
 	})
 	c, links := start(b), cluster.AllLinks(nodes)
 	b.Run("cut and heal", func(b *testing.B) {

@@ -12,13 +12,16 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/testenv"
 )
 
 // Talker is a node that listens for peers over TCP, UDP and a Unix socket. Each client sends it an
 // order for its connections: "tcp 127.0.0.1:1234 keep", or how long each of many lasts.
 // TestMain calls it.
 func Talker(client, peer string) {
-	for network, address := range map[string]string{"tcp": peer, "unix": "@" + peer, "tcp4": ":0"} {
+	_ = os.Remove("socket") // of its last life
+	for network, address := range map[string]string{"tcp": peer, "unix": "@" + peer, "unixpacket": "socket",
+		"tcp4": ":0"} {
 		l := must(net.Listen(network, address))
 		if network == "tcp4" {
 			_ = os.WriteFile("extra", []byte(l.Addr().String()), 0o644) // the test fails without it
@@ -72,12 +75,14 @@ func must[T any](v T, err error) T {
 }
 
 // talkers starts three such nodes, each as the child of a shell.
-func talkers(t *testing.T) *running {
+func talkers(t *testing.T) *running { return talkersOn(t, Runtime{Temp: t.TempDir()}) }
+
+func talkersOn(t *testing.T, r Runtime) *running {
 	t.Helper()
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux lists the sockets of the nodes")
 	}
-	c, err := Runtime{Temp: t.TempDir()}.Start(t.Context(), cluster.Spec{
+	c, err := r.Start(t.Context(), cluster.Spec{
 		Run: "bypass", Nodes: cluster.Names(3), Dir: t.TempDir(), Program: cluster.Program{
 			Binary: "/bin/sh", Ports: []cluster.Port{{Name: cluster.ClientPort}, {Name: "peer", Peer: true}},
 			Args: func(v cluster.View) []string {
@@ -152,6 +157,30 @@ func TestBypass(t *testing.T) {
 				t.Errorf("n2 is cut off: %t, %q", found, seen)
 			}
 		})
+	}
+}
+
+// Namespaces separate only networks, so nodes can still meet in the file system.
+func TestBypass_Namespaces(t *testing.T) {
+	r := Runtime{Temp: t.TempDir(), Agent: testenv.Schism(t)}
+	testenv.Need(t, "root", r.noNamespaces())
+	c, cut := talkersOn(t, r), both("n1", "n2")
+	must(c.Probe(t.Context(), cut, time.Minute))
+	if found, seen := c.Bypass(cut, time.Second); !found || !strings.Contains(seen, "ever sent a packet") {
+		t.Errorf("only probes were sent: found %t: %s", found, seen)
+	}
+	c.order("n1", "tcp", c.Address("n2", "peer"), "keep")
+	if found, seen := c.Bypass(cut, time.Second); found || seen != "" {
+		t.Errorf("n1 uses an advertised address: found %t: %s", found, seen)
+	}
+	path := filepath.Join(c.nodes["n2"].view.Data, "socket")
+	c.order("n1", "unixpacket", must(filepath.Rel(c.nodes["n1"].view.Data, path)), "keep")
+	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) { // until n2 has accepted
+		if _, seen := c.Bypass(cut, 0); seen == "n1 talks to n2 over a Unix socket" {
+			break
+		} else if time.Since(began) > time.Minute {
+			t.Fatalf("seen %q, want the Unix socket", seen)
+		}
 	}
 }
 

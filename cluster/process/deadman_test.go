@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 
 // order says what the controller must do. The controller answers with the process ids of its nodes.
 type order struct {
-	Binary, Dir, Temp string
+	Binary, Dir, Temp, Agent string
 }
 
 func control(text string) error {
@@ -48,7 +48,7 @@ func control(text string) error {
 		return err
 	}
 	ctx := context.Background()
-	c, err := process.Runtime{Temp: o.Temp}.Start(ctx, cluster.Spec{
+	c, err := process.Runtime{Temp: o.Temp, Agent: o.Agent}.Start(ctx, cluster.Spec{
 		Run:   "dead-man",
 		Nodes: cluster.Names(3),
 		Program: cluster.Program{
@@ -79,8 +79,14 @@ func control(text string) error {
 // has a child.
 func TestDeadMan(t *testing.T) {
 	clustertest.Parallel(t)
+	t.Run("proxies", func(t *testing.T) { killController(t, "") })
+	t.Run("namespaces", func(t *testing.T) { killController(t, withNamespaces(t).Agent) })
+}
+
+func killController(t *testing.T, agent string) {
 	temp := t.TempDir()
-	controller, n1 := startController(t, order{Binary: clustertest.Program(t).Binary, Dir: t.TempDir(), Temp: temp})
+	controller, n1 := startController(t,
+		order{Binary: clustertest.Program(t).Binary, Dir: t.TempDir(), Temp: temp, Agent: agent})
 	nodes := childrenOf(t, controller.Process.Pid, "testnode")
 	if len(nodes) != 3 {
 		t.Fatalf("the controller has %d nodes, want 3", len(nodes))
@@ -94,7 +100,11 @@ func TestDeadMan(t *testing.T) {
 	if stopped != 1 {
 		t.Fatalf("%d nodes are stopped, want 1", stopped)
 	}
-	nodes = append(nodes, n1.Spawn(t))
+	holders := childrenOf(t, controller.Process.Pid, "schism") // of the namespaces
+	if (len(holders) == 1) != (agent != "") {
+		t.Fatalf("the controller has %d agents", len(holders))
+	}
+	nodes = append(append(nodes, holders...), n1.Spawn(t))
 
 	if remains, err := (process.Runtime{Temp: temp}).Clean(t.Context(), os.Stderr); err != nil || len(remains) > 0 {
 		t.Fatalf("Clean took a living run's things: %v, %v", remains, err)

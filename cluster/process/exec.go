@@ -117,7 +117,7 @@ func (n *node) command(ctx context.Context, program string, args []string) *exec
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir, cmd.Env = folder, slices.Concat(os.Environ(), n.setup.Env)
-	return cmd
+	return n.enter(cmd)
 }
 
 // place writes the program's files into the data directory.

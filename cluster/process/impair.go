@@ -13,12 +13,15 @@ import (
 	"schism/cluster"
 )
 
-var errNoPackets = errors.New("proxies carry streams, which lose no packets; use the docker runtime")
+var errNoPackets = errors.New("proxies lose no packets; use `network: namespaces`, or use the docker runtime")
 
 // Impair implements cluster.Cluster.
 func (c *running) Impair(ctx context.Context, links map[cluster.Link]cluster.Impairment) error {
 	if err := c.usable(ctx); err != nil {
 		return err
+	}
+	if c.spaces != nil {
+		return c.spaces.Mesh.Impair(ctx, links)
 	}
 	for _, i := range links {
 		if i.Loss > 0 {
@@ -35,6 +38,9 @@ func (c *running) SendLoad(
 ) (map[cluster.Link]cluster.Arrivals, error) {
 	if err := c.usable(ctx); err != nil {
 		return nil, err
+	}
+	if c.spaces != nil {
+		return c.spaces.Mesh.SendLoad(ctx, links, load)
 	}
 	return c.network.transfer(ctx, links, load)
 }

@@ -114,7 +114,13 @@ func (n *node) fork(setup cluster.Setup) (*proc, error) {
 	cmd.Env = append(os.Environ(), setup.Env...)
 	cmd.Stdout, cmd.Stderr = log, log
 	releaseAll(n.ports)
-	if err := n.cluster.forker.start(cmd, 0); err != nil {
+	if spaces := n.cluster.spaces; spaces != nil {
+		err = spaces.Started(n.name)
+	}
+	if err == nil {
+		err = n.cluster.forker.start(cmd, 0)
+	}
+	if err != nil {
 		n.holdPorts()
 		return nil, err
 	}
@@ -152,6 +158,9 @@ func (n *node) exit(p *proc) cluster.Exit {
 // holdPorts reserves the ports of a node that is down. If another program already took one, the
 // next start reports this.
 func (n *node) holdPorts() {
+	if spaces := n.cluster.spaces; spaces != nil {
+		_ = spaces.Ended(n.name) // the end of the network is an incident of its own
+	}
 	for _, r := range n.ports {
 		_ = r.hold(true)
 	}
@@ -232,32 +241,4 @@ func (n *node) state() (cluster.State, error) {
 		return "", fmt.Errorf("state of node %s: %w", n.name, err)
 	}
 	return state, nil
-}
-
-// view returns the cluster as one node sees it: peer ports of other nodes are proxies, and all
-// other addresses are direct.
-func view(
-	name string, nodes []string, ports []cluster.Port, data string, address func(node, port string) string, net *network,
-) cluster.View {
-	v := cluster.View{
-		Node:   name,
-		Nodes:  nodes,
-		Data:   data,
-		Listen: map[string]string{},
-		Dial:   map[string]map[string]string{},
-	}
-	for _, p := range ports {
-		v.Listen[p.Name] = address(name, p.Name)
-	}
-	for _, to := range nodes {
-		v.Dial[to] = map[string]string{}
-		for _, p := range ports {
-			if p.Peer && to != name {
-				v.Dial[to][p.Name] = net.address(cluster.Link{From: name, To: to}, p.Name)
-			} else {
-				v.Dial[to][p.Name] = address(to, p.Name)
-			}
-		}
-	}
-	return v
 }

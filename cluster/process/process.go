@@ -1,6 +1,15 @@
-// Package process runs a cluster as child processes on 127.0.0.1. It needs no root and no container
-// engine, and works on any Unix. Each node reaches each peer at a separate address. There, a proxy
-// in this process relays to the peer's real port, unless the link is cut.
+// Package process runs a cluster as child processes. It needs no root and no container engine, and
+// works on any Unix. It has two networks.
+//
+// # Namespaces
+//
+// On Linux, each node can have a network namespace and an address of its own. Faults of links then
+// act on packets, as in containers. See Runtime.Agent.
+//
+// # Proxies
+//
+// Otherwise, all nodes are on 127.0.0.1. Each node reaches each peer at a separate address. There,
+// a proxy in this process relays to the peer's real port, unless the link is cut.
 //
 // A cut is silence. Connections stay open and new ones are accepted, but no data, close or reset
 // passes in that direction, and no connection attempt reaches the peer. After the heal, a stream
@@ -40,6 +49,14 @@ import (
 type Runtime struct {
 	// Temp is the parent directory of the nodes' data during a run; empty means os.TempDir.
 	Temp string
+	// Agent is the path of the program schism, which holds the namespaces. Without it, clusters get
+	// proxies.
+	Agent string
+	// Network is Namespaces or Proxies. Empty: namespaces, unless the machine forbids them, or For
+	// finds a reason against them.
+	Network string
+
+	why string // For has chosen the network
 }
 
 var (
@@ -53,10 +70,15 @@ var (
 func (Runtime) Name() string { return "process" }
 
 // Lacks implements cluster.Runtime.
-func (Runtime) Lacks(fault string) error {
+func (r Runtime) Lacks(fault string) error {
 	switch fault {
 	case "loss":
-		return errNoPackets
+		if r.Network == Namespaces {
+			return nil // without them, Start fails
+		}
+		if why := r.noNamespaces(); why != nil {
+			return fmt.Errorf("%w. The nodes have proxies: %w", errNoPackets, why)
+		}
 	case "wall-clock":
 		return wallclock.Available()
 	}
@@ -73,11 +95,11 @@ func (r Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster,
 	if err != nil {
 		return nil, fmt.Errorf("start a cluster of processes: %w", err)
 	}
-	began := time.Now()
+	r, began := r.For(spec.Program, spec.Nodes), time.Now()
 	for try := 1; ; try++ {
 		c, err := r.start(ctx, spec)
 		if err == nil {
-			spec.Log("%d nodes run on 127.0.0.1, started in %v", len(spec.Nodes), time.Since(began).Round(time.Millisecond))
+			spec.Log("%d nodes run, started in %v", len(spec.Nodes), time.Since(began).Round(time.Millisecond))
 			return c, nil
 		}
 		// Another program took a port between its reservation and the node's bind, so try other ports.
@@ -89,7 +111,7 @@ func (r Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster,
 
 func (r Runtime) start(ctx context.Context, spec cluster.Spec) (*running, error) {
 	c := &running{spec: spec, nodes: map[string]*node{}, ports: map[string]map[string]*reservation{}}
-	err := c.prepare(r.temp())
+	err := c.prepare(ctx, r)
 	if err == nil {
 		err = spec.StartAll(ctx, func(ctx context.Context, name string) error {
 			n := c.nodes[name]
@@ -112,8 +134,8 @@ func (r Runtime) temp() string {
 }
 
 // prepare creates everything but the processes. If it fails, Close removes what it created.
-func (c *running) prepare(temp string) (err error) {
-	if c.home, err = newHome(temp, c.spec.Run); err != nil {
+func (c *running) prepare(ctx context.Context, r Runtime) (err error) {
+	if c.home, err = newHome(r.temp(), c.spec.Run); err != nil {
 		return err
 	}
 	if c.watchdog, err = watchdog.New(); err != nil {
@@ -126,8 +148,7 @@ func (c *running) prepare(temp string) (err error) {
 	if err := c.reserve(); err != nil {
 		return err
 	}
-	ports := c.spec.Program.Ports
-	if c.network, err = newNetwork(c.spec.Nodes, ports, c.Address); err != nil {
+	if err := c.connect(ctx, r); err != nil {
 		return err
 	}
 	for _, name := range c.spec.Nodes {
@@ -135,8 +156,9 @@ func (c *running) prepare(temp string) (err error) {
 			return err
 		}
 	}
-	c.doors, c.detours.found, c.detours.changed = c.knownDoors(), make(map[detour]string), make(chan struct{}, 1)
-	c.network.serving.Go(func() { c.watchSockets(c.network.life) })
+	if c.network != nil {
+		c.network.serving.Go(func() { c.watchSockets(c.network.life) })
+	}
 	return nil
 }
 
@@ -171,7 +193,7 @@ func (c *running) addNode(name string) error {
 	if err != nil {
 		return err
 	}
-	n.view = view(name, c.spec.Nodes, c.spec.Program.Ports, data, c.Address, c.network)
+	n.view = c.view(name, data)
 	n.setup = c.spec.Program.Setup(n.view)
 	if err := n.place(n.setup.Files); err != nil || n.disk == nil {
 		return err

@@ -12,4 +12,7 @@ func TestConformance(t *testing.T) {
 	clustertest.Run(t, process.Runtime{Temp: t.TempDir()})
 }
 
-func BenchmarkFaults(b *testing.B) { clustertest.Benchmark(b, process.Runtime{Temp: b.TempDir()}) }
+func BenchmarkFaults(b *testing.B) {
+	b.Run("proxies", func(b *testing.B) { clustertest.Benchmark(b, process.Runtime{Temp: b.TempDir()}) })
+	b.Run("namespaces", func(b *testing.B) { clustertest.Benchmark(b, withNamespaces(b)) })
+}

@@ -13,6 +13,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/watchdog"
+	"schism/internal/netns"
 )
 
 // closeWithin limits the time for removing a cluster that failed to start.
@@ -26,7 +27,8 @@ type running struct {
 	home     *home
 	forker   *forker
 	watchdog *watchdog.Watchdog
-	network  *network
+	network  *network       // of proxies, or nil
+	spaces   *netns.Network // or nil
 	nodes    map[string]*node
 	ports    map[string]map[string]*reservation
 	guards   []*reservation // keep other runs away from the ports
@@ -47,6 +49,10 @@ func (c *running) Address(node, port string) string {
 	r := c.ports[node][port]
 	if r == nil {
 		return ""
+	}
+	if c.spaces != nil {
+		_, outside := c.spaces.Addresses(node, port)
+		return outside
 	}
 	r.asked.begin()
 	defer r.asked.end()
@@ -118,6 +124,9 @@ func (c *running) SetCuts(ctx context.Context, cut []cluster.Link) error {
 	if err := c.usable(ctx); err != nil {
 		return err
 	}
+	if c.spaces != nil {
+		return c.spaces.Mesh.SetCuts(ctx, cut)
+	}
 	defer c.detours.fault(&c.detours.cut, len(cut) > 0)
 	return c.network.setCuts(cut)
 }
@@ -125,6 +134,9 @@ func (c *running) SetCuts(ctx context.Context, cut []cluster.Link) error {
 func (c *running) Probe(ctx context.Context, links []cluster.Link, wait time.Duration) (map[cluster.Link]bool, error) {
 	if err := c.usable(ctx); err != nil {
 		return nil, err
+	}
+	if c.spaces != nil {
+		return c.spaces.Mesh.Probe(ctx, links, wait)
 	}
 	return c.network.probe(ctx, links, wait)
 }
@@ -154,6 +166,9 @@ func (c *running) Close(ctx context.Context) error {
 	errs := []error{c.each(func(n *node) error { return errors.Join(n.end(ctx), n.setClock(cluster.ClockShift{})) })}
 	if c.network != nil {
 		errs = append(errs, c.network.close())
+	}
+	if c.spaces != nil {
+		c.spaces.Close()
 	}
 	if err := c.awaitReaped(ctx); err != nil {
 		// A node that survives SIGKILL hangs in the kernel. Keep what would kill it later, and the lock

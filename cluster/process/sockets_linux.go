@@ -18,6 +18,7 @@ import (
 
 // socketLister lists the sockets of the nodes. It needs no privileges.
 type socketLister struct {
+	apart     bool            // the nodes have network namespaces
 	processes map[int]lineage // of the whole machine, at the last call
 	listed    time.Time
 	known     map[uint32]bool // the inodes that list has returned last
@@ -45,6 +46,9 @@ func (l *socketLister) list(roots map[int]string, onlyNew bool) (all []socket, c
 			err = failed
 		}
 	}
+	if l.apart {
+		return acrossNamespaces(roots, owners), 0, err
+	}
 	if !news {
 		return nil, 0, err
 	}
@@ -55,6 +59,23 @@ func (l *socketLister) list(roots map[int]string, onlyNew bool) (all []socket, c
 		}
 	})
 	return all, 0, cmp.Or(err, failed)
+}
+
+// acrossNamespaces returns the connections over Unix sockets between nodes with namespaces. Nothing
+// else gets around their rules. Both ends of such a connection are in the namespace that dialled.
+func acrossNamespaces(roots map[int]string, owners map[uint32]string) (all []socket) {
+	for pid, node := range roots {
+		table, _ := os.ReadFile(fmt.Sprintf("/proc/%d/net/unix", pid)) // it may have ended
+		for line := range strings.Lines(string(table)) {
+			var skip string
+			var inode uint32
+			if _, err := fmt.Sscan(line, &skip, &skip, &skip, &skip, &skip, &skip, &inode); err == nil {
+				all = append(all, socket{node: node, protocol: unixSocket, peer: inode},
+					socket{node: owners[inode], protocol: unixSocket, inode: inode, peer: inode})
+			}
+		}
+	}
+	return all
 }
 
 // leastCost stands in for a clock that is too coarse.

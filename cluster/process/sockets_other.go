@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-type socketLister struct{}
+type socketLister struct{ apart bool }
 
 // list claims to be costly, so that it is seldom called.
 func (socketLister) list(map[int]string, bool) ([]socket, time.Duration, error) {

@@ -64,14 +64,20 @@ func (n *network) idle(node, port string) time.Duration {
 // such as a shared file. A node may use a proxy once, to join. But nodes that have used them for
 // most of their lives were just idle during a fault that lasted this long.
 func (c *running) unused(lasted time.Duration) string {
-	idle := c.network.idle("", "")
-	if idle <= max(lasted, time.Since(c.network.began)/2) {
-		return ""
-	}
 	for _, n := range c.nodes {
 		if state, _ := n.state(); state != cluster.Running { // another fault explains the silence
 			return ""
 		}
+	}
+	if c.spaces != nil {
+		if c.spaces.Unused() {
+			return "no node has ever sent a packet to another one"
+		}
+		return ""
+	}
+	idle := c.network.idle("", "")
+	if idle <= max(lasted, time.Since(c.network.began)/2) {
+		return ""
 	}
 	if idle == never {
 		return "no node has ever sent anything through a proxy"
@@ -83,6 +89,9 @@ func (c *running) unused(lasted time.Duration) string {
 // if only other nodes can have made them, and without a proxy. That holds for a port that peers use
 // and clients do not, if no proxy, no readiness check and no command can have connected to it.
 func (c *running) strangers(links []cluster.Link, lasted time.Duration) string {
+	if c.spaces != nil {
+		return ""
+	}
 	quiet := lasted + time.Second // a connection ends a little after its last use
 	var closed map[netip.AddrPort]int
 	for _, node := range c.spec.Nodes {

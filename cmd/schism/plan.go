@@ -11,6 +11,7 @@ import (
 
 	"schism/cluster"
 	"schism/internal/waiting"
+	"schism/run"
 	"schism/scenario"
 )
 
@@ -54,6 +55,7 @@ picks, and which client sends an operation at what time.`,
 			waiting.Next(cmd.Context(), "the plan")
 			preview := s.Preview(seed, operations)
 			printPlan(cmd.OutOrStdout(), preview)
+			printNetwork(cmd, preview.Scenario)
 			return printPods(cmd, preview.Scenario)
 		}),
 	}
@@ -64,6 +66,22 @@ picks, and which client sends an operation at what time.`,
 	cmd.Flags().StringVar(&variant, "variant", "", "the variant to print, if the scenario has variants")
 	cmd.Flags().IntVar(&operations, "operations", 10, "how many operations to print")
 	return cmd
+}
+
+// printNetwork says which network child processes get on this machine.
+func printNetwork(cmd *cobra.Command, s *scenario.Scenario) {
+	if s.Cluster.Runtime != "process" {
+		return
+	}
+	r, err := run.RuntimeFor(cmd.Context(), s, run.Options{})
+	var network string
+	if n, ok := r.(interface{ DescribeNetwork() (string, error) }); ok {
+		network, err = n.DescribeNetwork()
+	}
+	if err != nil {
+		network = "none on this machine: " + err.Error()
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "\nnetwork %s\n", network)
 }
 
 // places says where clients read and write, if that is not everywhere.

@@ -28,6 +28,7 @@ type nfTables struct {
 	table  *nftables.Table
 	faults *nftables.Chain
 	lease  *nftables.Set
+	term   time.Duration // of the lease; 0: it never ends
 	// hold delays or damages the packets in these queues, and releases those in others.
 	hold func(map[uint16]Impairment) error
 
@@ -53,7 +54,7 @@ func openTables(hold func(map[uint16]Impairment) error) (*nfTables, error) {
 	if err := removeTable(conn); err != nil {
 		return nil, err
 	}
-	f := &nfTables{conn: conn, hold: hold, past: make(map[netip.Addr]uint64)}
+	f := &nfTables{conn: conn, term: Lease, hold: hold, past: make(map[netip.Addr]uint64)}
 	f.table = conn.AddTable(ownTable())
 	f.lease = &nftables.Set{Table: f.table, Name: "lease", KeyType: nftables.TypeNFProto, HasTimeout: true}
 	if err := conn.AddSet(f.lease, nil); err != nil {
@@ -153,7 +154,7 @@ func (f *nfTables) renewLease() error {
 	f.conn.FlushSet(f.lease)
 	if !f.renewed.IsZero() {
 		err := f.conn.SetAddElements(f.lease, []nftables.SetElement{
-			{Key: []byte{unix.NFPROTO_IPV4}, Timeout: Lease}, {Key: []byte{unix.NFPROTO_IPV6}, Timeout: Lease}})
+			{Key: []byte{unix.NFPROTO_IPV4}, Timeout: f.term}, {Key: []byte{unix.NFPROTO_IPV6}, Timeout: f.term}})
 		if err != nil {
 			return err
 		}

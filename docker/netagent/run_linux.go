@@ -29,6 +29,18 @@ func Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer) error {
 	return a.serve(ctx, stdin, stdout, stderr)
 }
 
+// RunOnThread runs an agent that only acts on links, in the network namespace of the calling
+// thread. The goroutine must be locked to it. This agent has no dead-man's switch, because its
+// namespace and the node end with schism.
+func RunOnThread(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer) error {
+	firewall, err := openTables(new(queue).set)
+	if err != nil {
+		return tellFailure(stdout, err)
+	}
+	firewall.term = 0
+	return (&agent{firewall: firewall, ticks: make(chan time.Time)}).serve(ctx, stdin, stdout, stderr)
+}
+
 func tellFailure(stdout io.Writer, err error) error {
 	return errors.Join(err, json.NewEncoder(stdout).Encode(Message{Event: Ready, Error: err.Error()}))
 }
@@ -42,9 +54,10 @@ func (a *agent) serve(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 	if err != nil {
 		return tellFailure(stdout, err)
 	}
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
-	a.prober, a.out, a.stderr, a.ticks = prober, json.NewEncoder(stdout), stderr, ticker.C
+	if a.ticks == nil {
+		a.ticks = time.Tick(tick)
+	}
+	a.prober, a.out, a.stderr = prober, json.NewEncoder(stdout), stderr
 	orphaned, stop := childEnds()
 	defer stop()
 	a.orphaned = orphaned
