@@ -20,6 +20,16 @@ type Hunt struct {
 	// Doubt says why the hunt is undecided, even without a finding; empty: it is not.
 	Doubt     string
 	Undecided []HuntReport
+	Moments   []HuntMoment
+}
+
+// HuntMoment is a kind of line or call that the system has shown.
+type HuntMoment struct {
+	When   string // "before fsync"
+	Kind   string // the masked line, or the files
+	Seen   int
+	Struck int // faults at this moment
+	Missed int // waits in which it did not come
 }
 
 // HuntFinding is one cause of anomalies.
@@ -53,6 +63,8 @@ type huntPage struct {
 	frame
 	Findings  []HuntFinding
 	Undecided []HuntReport
+	Struck    []HuntMoment
+	NotYet    []HuntMoment
 }
 
 // HuntPage returns the page as HTML. Like a report, it needs no network and no other file.
@@ -62,6 +74,13 @@ func HuntPage(h Hunt) ([]byte, error) {
 		Heading: "Nothing found", Lede: "No run found an anomaly. A longer hunt tries other faults.",
 		Facts: []fact{{"Time", []string{h.Spent.Round(time.Second).String()}}, {"Runs", []string{h.Runs}}},
 	}}
+	for _, m := range h.Moments {
+		if m.Struck > 0 {
+			p.Struck = append(p.Struck, m)
+		} else {
+			p.NotYet = append(p.NotYet, m)
+		}
+	}
 	if h.Doubt != "" {
 		verdict, p.Heading, p.Lede = checker.Unknown, "Undecided", h.Doubt
 	}

@@ -278,6 +278,8 @@ func effects(kind string) []string {
 		return []string{"kill"}
 	case "power-loss":
 		return []string{"kill", kind}
+	case "torn-power-loss":
+		return []string{"kill", "power-loss", kind}
 	case "full-disk":
 		return []string{"broken-disk"}
 	}

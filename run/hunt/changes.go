@@ -30,7 +30,8 @@ const atOnce = "at once: "
 func changes(now *small, free func(path string) bool) iter.Seq[change] {
 	return apply(now, func(s *scenario.Scenario, doc *yaml.Node) (edits []edit) {
 		least, modest := smallerValues(s, doc)
-		all := slices.Concat(least, dropFields(doc, free), plainCuts(doc), earlierStart(doc), shorterTimes(doc))
+		all := slices.Concat(least, dropFields(doc, free), plainCuts(doc), earlierStart(doc), shorterTimes(doc),
+			requiredMoments(doc))
 		for _, some := range halves(all) {
 			if len(some) > 0 {
 				edits = append(edits, together(some))

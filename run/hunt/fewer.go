@@ -24,10 +24,11 @@ func fewerFaults(s *scenario.Scenario, doc *yaml.Node) []edit {
 			edits = append(edits, without(doc, slices.Concat(some...)))
 		}
 	}
-	edits = append(edits, withoutEach(doc)...)
+	edits = slices.Concat(edits, withoutEach(doc), withoutMoments(doc))
 	for _, step := range slices.Concat(all...) {
-		if kind := step.Content[0]; kind.Value == "power-loss" {
-			edits = append(edits, edit{"kill in place of " + words(step), func() { kind.Value = "kill" }})
+		kind := step.Content[0]
+		if milder := map[string]string{"power-loss": "kill", "torn-power-loss": "power-loss"}[kind.Value]; milder != "" {
+			edits = append(edits, edit{milder + " in place of " + words(step), func() { kind.Value = milder }})
 		}
 	}
 	return edits
@@ -112,7 +113,11 @@ func remove(doc *yaml.Node, faults []*yaml.Node) {
 		}
 		nodes := cmp.Or(selectorIn(fault.Content[1]), string(nemesis.One))
 		for _, step := range steps(doc) {
-			if end := field(step, "end"); end != nil && end.Value == name.Value {
+			switch end := field(step, "end"); {
+			case end == nil || end.Value != name.Value:
+			case isMoment(step):
+				drop(step, "end")
+			default:
 				gone = append(gone, step)
 			}
 			rename(step.Content[1], "nodes of "+name.Value, nodes)
@@ -121,6 +126,7 @@ func remove(doc *yaml.Node, faults []*yaml.Node) {
 	for _, sequence := range sequences(doc) {
 		sequence.Content = remaining(sequence.Content, gone)
 	}
+	dropIdleMoments(doc)
 	schedule := field(doc, "nemesis")
 	schedule.Content = slices.DeleteFunc(schedule.Content, func(entry *yaml.Node) bool {
 		sequence := field(entry, "sequence")
@@ -139,7 +145,7 @@ func remaining(steps, gone []*yaml.Node) (left []*yaml.Node) {
 				hollow(step)
 			}
 		}
-		switch first := slices.IndexFunc(inside, hasFault); {
+		switch first := slices.IndexFunc(inside, func(n *yaml.Node) bool { return hasFault(n) || isMoment(n) }); {
 		case !slices.Contains(gone, step):
 			left = append(left, step)
 		case first >= 0: // earlier steps wait for an effect of the fault that is gone

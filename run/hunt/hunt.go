@@ -19,6 +19,7 @@ import (
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/history"
 	"schism/run"
 	"schism/scenario"
 )
@@ -229,6 +230,7 @@ func (h *hunt) search(ctx context.Context, n int, s *scenario.Scenario, on *reus
 			failures = h.failures + 1
 		} else {
 			h.learn(s, r)
+			h.state.Learned.Moments.learn(history.RunDir(h.runDir(n)))
 		}
 		h.failures = failures
 	})

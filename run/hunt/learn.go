@@ -25,6 +25,8 @@ type experience struct {
 	// vacuous because of it.
 	Used   map[string]int `json:"used,omitempty"`
 	InVain map[string]int `json:"in_vain,omitempty"`
+	// Moments are the kinds of lines and calls that its runs have shown.
+	Moments moments `json:"moments,omitempty"`
 }
 
 const (
@@ -107,6 +109,7 @@ func (h *hunt) choose(n int) (*scenario.Scenario, error) {
 		return nil, err
 	}
 	s.Expect.Allow = h.state.Ignore
+	h.locked(func() { h.state.Learned.Moments.plan(s) })
 	return s, nil
 }
 

@@ -23,7 +23,7 @@ const mostLinks = 5
 // writePage writes index.html, with all findings so far.
 func (h *hunt) writePage() error {
 	page := report.Hunt{Title: h.name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
-		Doubt: h.state.Doubt(), Undecided: h.reports("run", h.state.Undecided)}
+		Doubt: h.state.Doubt(), Undecided: h.reports("run", h.state.Undecided), Moments: h.state.Learned.Moments.rows()}
 	for _, f := range h.state.Findings {
 		text, _ := os.ReadFile(h.file(f)) // the hunt has said so if there is none
 		control, _ := os.ReadFile(h.controlFile(f))

@@ -1,0 +1,161 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"schism/checker/report"
+	"schism/history"
+	"schism/internal/logline"
+	"schism/nemesis"
+	"schism/run/internal/census"
+	"schism/scenario"
+)
+
+// moment is a kind of line or call that the system has shown, and what the hunt has done about it.
+type moment struct {
+	census.Kind
+	After  bool `json:"after_call,omitempty"` // a call is two moments
+	Runs   int  `json:"runs"`                 // that have shown it
+	Tried  int  `json:"tried,omitempty"`      // how many steps were to wait for it
+	Struck int  `json:"struck,omitempty"`
+	Missed int  `json:"missed,omitempty"` // how often it did not come in time
+}
+
+// moments is all that a hunt knows of them, the oldest first.
+type moments []*moment
+
+// mostMoments limits the kinds of lines, and those of calls.
+const mostMoments = 250
+
+// until returns the condition that waits for the moment at some nodes, or at all. It is optional,
+// so a run tests a plain fault if the moment does not come.
+func (m *moment) until(at ...nemesis.Selector) string {
+	name, files, _ := strings.Cut(m.Call, " ")
+	c := &nemesis.Moment{Log: logline.Pattern(m.Line), Before: name, Files: files, At: at, Optional: true}
+	if m.After {
+		c.Before, c.After = "", name
+	}
+	text, _ := yaml.Marshal(c) // it has only strings
+	return strings.TrimSpace(string(text))
+}
+
+// each calls do for the moment of each condition.
+func (all moments) each(conditions []string, do func(i int, m *moment)) {
+	if len(conditions) == 0 {
+		return
+	}
+	for _, m := range all {
+		begin := strings.TrimSuffix(m.until(), "optional: true}") // the nodes may follow
+		for i, c := range conditions {
+			if strings.HasPrefix(c, begin) {
+				do(i, m)
+			}
+		}
+	}
+}
+
+// plan notes the moments of a scenario before it runs, so that other jobs choose other ones.
+func (all moments) plan(s *scenario.Scenario) {
+	var conditions []string
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if c := step.Until.String(); strings.HasPrefix(c, "{") {
+			conditions = append(conditions, c)
+		}
+	})
+	all.each(conditions, func(_ int, m *moment) { m.Tried++ })
+}
+
+// learn adds what a run has shown.
+func (all *moments) learn(dir history.RunDir) {
+	c, err := census.Load(dir)
+	if err != nil {
+		return // the run ended early, and others will show the same
+	}
+	var conditions []string
+	for _, a := range c.Awaited {
+		conditions = append(conditions, a.Until)
+	}
+	all.each(conditions, func(i int, m *moment) {
+		if c.Awaited[i].Saw != "" {
+			m.Struck++
+		} else {
+			m.Missed++
+		}
+	})
+	for _, k := range c.Kinds {
+		if all.add(k, false); k.Call != "" {
+			all.add(k, true)
+		}
+	}
+}
+
+func (all *moments) add(k *census.Kind, after bool) {
+	i := slices.IndexFunc(*all, func(m *moment) bool { return m.Line == k.Line && m.Call == k.Call && m.After == after })
+	if i < 0 {
+		if !all.makeRoom(k.Call != "") {
+			return
+		}
+		i, *all = len(*all), append(*all, &moment{Kind: census.Kind{Line: k.Line, Call: k.Call}, After: after})
+	}
+	(*all)[i].Runs++
+	(*all)[i].Add(k.Count, k.Causes...)
+}
+
+// makeRoom reports whether there is room for another call, or another line. It may forget one that
+// a single run has shown: that most likely has a value which the masking has missed.
+func (all *moments) makeRoom(call bool) bool {
+	same := all.only(call)
+	if len(same) < mostMoments {
+		return true
+	}
+	i := slices.IndexFunc(same, func(m *moment) bool { return m.Runs == 1 && m.Struck == 0 })
+	if i >= 0 {
+		*all = slices.DeleteFunc(*all, func(m *moment) bool { return m == same[i] })
+	}
+	return i >= 0
+}
+
+// only returns the calls, or the lines.
+func (all moments) only(calls bool) moments {
+	return slices.DeleteFunc(slices.Clone(all), func(m *moment) bool { return (m.Call != "") != calls })
+}
+
+// due returns copies of all moments, in the order in which the hunt should strike at them: those
+// that it has tried least, and of these the rare ones. One that may not come again waits longer.
+func (all moments) due() (due moments) {
+	for _, m := range all {
+		own := *m
+		own.Causes = slices.Clone(m.Causes)
+		due = append(due, &own)
+	}
+	turn := func(m *moment) int {
+		if m.Runs == 1 && m.Call == "" {
+			return m.Tried + m.Missed + 1
+		}
+		return m.Tried + m.Missed
+	}
+	slices.SortStableFunc(due, func(a, b *moment) int { return cmp.Or(turn(a)-turn(b), a.Count-b.Count) })
+	return due
+}
+
+// rows describes the moments for the page: calls before lines, and rare ones first.
+func (all moments) rows() (rows []report.HuntMoment) {
+	for _, calls := range []bool{true, false} {
+		same := all.only(calls)
+		slices.SortStableFunc(same, func(a, b *moment) int { return a.Count - b.Count })
+		for _, m := range same {
+			row := report.HuntMoment{When: "after the line", Kind: m.Line, Seen: m.Count, Struck: m.Struck, Missed: m.Missed}
+			if name, files, _ := strings.Cut(m.Call, " "); m.After {
+				row.When, row.Kind = "after "+name, files
+			} else if calls {
+				row.When, row.Kind = "before "+name, files
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
