@@ -2,9 +2,8 @@
 // start nodes, kill and restart them, cut the links between them, and leave nothing behind. Such a
 // place is a Runtime, and a system that it has started is a Cluster.
 //
-// There are three runtimes. Package cluster/process runs child processes on loopback, package
-// docker runs containers, and package kubernetes runs pods. A runtime says itself which faults it
-// lacks.
+// There are three runtimes. Package cluster/process runs child processes, package docker runs
+// containers, and package kubernetes runs pods. A runtime says itself which faults it lacks.
 package cluster
 
 import (

@@ -116,7 +116,7 @@ func (s *State) Doubt() string {
 	switch {
 	case s.Bypassed != "":
 		return fmt.Sprintf("Faults of links miss these nodes (%s). So the hunt does not test partitions or slow links: "+
-			"use --runtime docker.", s.Bypassed)
+			"use --set cluster.network=namespaces if the nodes have proxies, else --runtime docker.", s.Bypassed)
 	case len(s.Undecided) > 0:
 		return fmt.Sprintf("The hunt could not decide %s. Such a run may hide a bug: read its log, and those of its nodes.",
 			showRuns(s.Undecided))
