@@ -42,6 +42,7 @@ type Runner struct {
 	Generator Generator
 	Model     string // of the workload; each operation says it
 	Size      int    // of each value; see Op
+	Mixed     bool   // see Op
 	Dial      Dial
 	Recorder  Recorder
 	// Readers are the nodes at which clients read, and Writers those at which they do everything else.
@@ -216,7 +217,7 @@ func (r *Runner) draw() Op {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	op := r.Generator.Next(r.random)
-	op.Model, op.Size = r.Model, r.Size
+	op.Model, op.Size, op.Mixed = r.Model, r.Size, r.Mixed
 	return op
 }
 
@@ -245,7 +246,7 @@ func Do(rec Recorder, c Client, p history.Process, node string, op Op, timeout t
 	a := c.Do(ctx, op)
 	cancel()
 	if op.Size > 0 {
-		a.Value, a.Found = withoutPadding(a.Value), withoutPadding(a.Found)
+		a.Value, a.Found = Unpadded(a.Value), Unpadded(a.Found)
 	}
 	if err := op.checkValue(a.Value); err != nil && a.Kind == history.OK {
 		bad := Malformed(op, err.Error())
@@ -267,13 +268,6 @@ func Do(rec Recorder, c Client, p history.Process, node string, op Op, timeout t
 	}
 	_, err := rec.Record(done)
 	return a, err
-}
-
-func withoutPadding(v history.Value) history.Value {
-	if v == nil {
-		return nil
-	}
-	return history.Canonical(v)
 }
 
 // check returns an error if the answer violates the contract of Client.

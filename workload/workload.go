@@ -4,11 +4,9 @@
 package workload
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 
 	"schism/history"
 )
@@ -23,6 +21,9 @@ type Op struct {
 	Value history.Value // what is asked for; nil of a read and a dequeue
 	// Size is how many bytes each stored value has at least; see Pad.
 	Size int
+	// Mixed makes Size the largest size. Half of the values have no padding, and the others between
+	// 1/256 of Size and all of it.
+	Mixed bool
 	// Client and Seq are the identity of a write: the system's number for a session, and the number
 	// of the write in it, from 1 on. 0: it has none.
 	Client, Seq uint64
@@ -35,16 +36,6 @@ type Op struct {
 // ReadsAll reports whether the operation reads a whole list or set.
 func (o Op) ReadsAll() bool {
 	return o.F == history.Read && (o.Model == history.ModelAppend || o.Model == history.ModelSet)
-}
-
-// Pad returns a value as the system stores it: with spaces up to Size. They do not change the JSON
-// text, and Do removes them from answers, so the history does not have them.
-func (o Op) Pad(v history.Value) history.Value {
-	v = history.Canonical(v)
-	if o.Size <= len(v) || history.IsNil(v) {
-		return v
-	}
-	return append(slices.Clone(v), bytes.Repeat([]byte{' '}, o.Size-len(v))...)
 }
 
 // Answer is how an operation ended.
@@ -107,6 +98,9 @@ type Options struct {
 	Mix  map[string]int // the share of each operation, by its f, in parts of their sum
 	// Aborts is how many per cent of the transactions that write have Op.Abort.
 	Aborts int
+	// WriteOnce is how many per cent of the reads and writes of registers go to keys that are written
+	// only once.
+	WriteOnce int
 	// Round is how many runs have used the cluster before. The keys have other names in each.
 	Round int
 }

@@ -121,8 +121,11 @@ func (c *client) Do(ctx context.Context, op workload.Op) workload.Answer {
 		return clients.NotSent(err.Error())
 	}
 	c.session.words.learn(op.Value)
-	r, err := c.ask(ctx, operation(op))
+	r, err := c.ask(ctx, operation(op.Quoted()))
 	if err == nil {
+		if op.Size > 0 {
+			r.Value, r.Found = workload.Unpadded(r.Value), workload.Unpadded(r.Found)
+		}
 		var a workload.Answer
 		if a, err = r.answer(op, &c.session.words); err == nil {
 			a.Node = r.answeredBy(c.node, c.session.driver.port())

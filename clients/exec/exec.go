@@ -48,7 +48,16 @@ func (d *Driver) CheckSpares(doc *strictyaml.Document) {
 	}
 }
 
-var _ clients.Starter = (*Driver)(nil)
+var (
+	_ clients.Starter   = (*Driver)(nil)
+	_ clients.UserSizer = (*Driver)(nil)
+)
+
+// StoresPadding says that programs get large values as strings.
+func (*Driver) StoresPadding() {}
+
+// MayRejectPadding says that a program may accept only numbers.
+func (*Driver) MayRejectPadding() {}
 
 // Command is a program and its arguments. In YAML it is a list of words, or one line.
 type Command []string

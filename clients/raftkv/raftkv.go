@@ -20,7 +20,10 @@ import (
 // Driver has no settings.
 type Driver struct{}
 
-var _ clients.Aborter = (*Driver)(nil)
+var (
+	_ clients.Aborter = (*Driver)(nil)
+	_ clients.Sizer   = (*Driver)(nil)
+)
 
 // New makes the driver.
 func New() *Driver { return new(Driver) }
@@ -30,6 +33,9 @@ func (*Driver) Operations() clients.Operations { return clients.Of(clients.Model
 
 // Aborts says that a transaction can end with a compare-and-set that never matches.
 func (*Driver) Aborts() {}
+
+// StoresPadding says that the store gets large values as strings.
+func (*Driver) StoresPadding() {}
 
 // Dial makes a client of one node.
 func (*Driver) Dial(n cluster.Node) workload.Client {
@@ -45,7 +51,7 @@ func (c *client) Close() { c.http.CloseIdleConnections() }
 
 // Do makes one attempt.
 func (c *client) Do(ctx context.Context, op workload.Op) workload.Answer {
-	body, err := encodeOp(op)
+	body, err := encodeOp(op.Quoted())
 	if err != nil {
 		return workload.Answer{Kind: history.Fail, Error: err.Error()}
 	}
