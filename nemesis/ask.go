@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,8 +19,11 @@ import (
 // Each write has a value that no other operation of the run writes.
 type Ask struct {
 	F   string   `yaml:"f"` // read, write, append
-	Key string   `yaml:"key"`
+	Key string   `yaml:"key,omitempty"`
 	At  Selector `yaml:"at"` // a single node, chosen when the operation is sent
+	// EveryKey, in the place of Key, reads all keys that clients have used, one after the other. It
+	// repeats a read until the node serves it, and gives up if that takes longer than Timeout.
+	EveryKey bool `yaml:"every-key,omitempty"`
 	// Name lets other steps refer to this operation; empty: no step does.
 	Name string `yaml:"name,omitempty"`
 	// Retry is what the client does when an attempt fails; empty: the same as the clients of the
@@ -45,6 +49,8 @@ type Question struct {
 	Name    string
 	Retry   string
 	Timeout time.Duration
+	// EveryKey asks for the reads that Ask.EveryKey describes. The reply is that to the last one.
+	EveryKey bool
 }
 
 // Reply is the outcome of an operation: ok, fail or info. Error is the reason for fail and info.
@@ -71,8 +77,11 @@ func (a *Ask) check(nodes []string, d *strictyaml.Document) {
 	if fs := []string{history.Read, history.Write, history.Append}; !slices.Contains(fs, a.F) {
 		d.Errorf("use one of "+strings.Join(fs, ", "), []any{&a.F, a}, "the schedule cannot send the operation %q", a.F)
 	}
-	if a.Key == "" {
+	if a.Key == "" && !a.EveryKey {
 		d.Errorf("write key: x", []any{&a.Key, a}, "an operation needs a key")
+	}
+	if a.EveryKey && (a.Key != "" || a.F != history.Read || a.Repeat) {
+		d.Errorf("write f: read, without key and repeat", []any{&a.EveryKey, a}, "every-key reads each key once")
 	}
 	if a.At == "" {
 		d.Errorf("write at: leader, or the name of a node", []any{a}, "an operation needs a node")
@@ -139,7 +148,7 @@ func (r *round) ask(ctx context.Context, step Step, number int) error {
 }
 
 func (r *round) question(ctx context.Context, a *Ask, number int) (Question, error) {
-	q := Question{F: a.F, Key: a.Key, Name: a.Name, Retry: a.Retry, Timeout: a.Timeout}
+	q := Question{F: a.F, Key: a.Key, Name: a.Name, Retry: a.Retry, Timeout: a.Timeout, EveryKey: a.EveryKey}
 	if ctx.Err() != nil {
 		return q, errors.New("the run ended before it was sent")
 	}
@@ -170,7 +179,8 @@ func (r *round) answer(ctx context.Context, step Step, q Question) (unmet, err e
 			want = "" // the expected answer has arrived
 		}
 		if !step.Ask.Repeat {
-			r.n.announce("▌ %s of %s at %s: %s", q.F, q.Key, q.Node, strings.TrimSpace(string(reply.Kind)+" "+reply.Error))
+			r.n.announce("▌ %s of %s at %s: %s", q.F, cmp.Or(q.Key, "every key"), q.Node,
+				strings.TrimSpace(string(reply.Kind)+" "+reply.Error))
 			return false
 		}
 		sleep(ctx, repeatPause)

@@ -51,6 +51,9 @@ type Env struct {
 	Recorder Recorder // records how nodes react to damaged disks; needed with Disks
 	// Clocks changes the wall clocks of the nodes; nil: Cluster does.
 	Clocks cluster.WallClocks
+	// Written reports whether the system has served a write that was sent after the last fault began
+	// or ended; nil: no condition asks for that.
+	Written func() bool
 	// Layout says what the nodes are for.
 	Layout history.Layout
 
@@ -120,7 +123,7 @@ func (e *Env) NoteExit(node string) { e.restarted.CompareAndSwap(node, false, tr
 var errExited = errors.New("it exited again after its start")
 
 // KeepsDown reports whether a fault keeps the node down. The fault starts the node when it ends.
-func (e *Env) KeepsDown(node string) bool { return len(e.down.free([]string{node})) == 0 }
+func (e *Env) KeepsDown(node string) bool { return e.down.holds(node) }
 
 // reach calls do, which uses a node's control port, until it succeeds: a node that is just starting
 // refuses connections for a while. If the node is down, reach returns up = false and no error.

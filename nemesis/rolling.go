@@ -18,6 +18,10 @@ import (
 // restarted.
 const backBound = 15 * time.Second
 
+// hinderedBound is how long a restarted node runs before the next restart, if a fault around the
+// restarts keeps it from coming back.
+const hinderedBound = time.Second
+
 // RollingRestart restarts nodes one after the other, in the order of the selectors: with
 // [followers, leader] the leader comes last. `for` spreads the restarts over a time. They take
 // longer if the nodes need longer.
@@ -54,7 +58,8 @@ type rolling struct {
 	done    int  // how many nodes went down and came back
 	held    bool // the next node is down, or was ordered to go down
 	longest time.Duration
-	trouble error // why it stopped early
+	trouble error    // why it stopped early
+	apart   []string // why nodes ran again, but could not take part
 }
 
 // Describe leaves Nodes empty, because the nodes are not all down during the whole fault.
@@ -135,13 +140,33 @@ func (r *rolling) back(ctx context.Context, e *Env, k *killNodes) error {
 	} else if !up {
 		return errors.New(seen)
 	}
-	if e.Health != nil {
-		if err := e.Health.Back(ctx, k.nodes[0]); err != nil {
-			return fmt.Errorf("%s did not come back: %w", k.nodes[0], err)
-		}
+	if err := r.rejoin(ctx, e, k.nodes[0]); err != nil {
+		return err
 	}
 	r.done++
 	r.longest = max(r.longest, time.Since(began))
+	return nil
+}
+
+// rejoin waits until a node that runs again takes part, as far as other faults let it.
+func (r *rolling) rejoin(ctx context.Context, e *Env, node string) error {
+	if e.Health == nil {
+		return nil
+	}
+	why := ""
+	if inside(ctx) {
+		why = e.hindrance(ctx, node)
+	}
+	if why != "" {
+		sleep(ctx, hinderedBound)
+	} else if err := e.Health.Back(ctx, node); err != nil {
+		if why = e.hindrance(ctx, node); why == "" {
+			return fmt.Errorf("%s did not come back: %w", node, err)
+		}
+	}
+	if why != "" {
+		r.apart = append(r.apart, why)
+	}
 	return nil
 }
 
@@ -153,6 +178,9 @@ func (r *rolling) Bites(ctx context.Context, e *Env) (bool, string, error) {
 	seen := fmt.Sprintf("%d of %d nodes went down and came back", r.done, len(r.turns))
 	if r.trouble != nil {
 		return false, seen + ": " + r.trouble.Error(), nil
+	}
+	if len(r.apart) > 0 {
+		return r.done == len(r.turns), seen + ", but " + strings.Join(r.apart, ", and "), nil
 	}
 	return r.done == len(r.turns), fmt.Sprintf("%s, each within %v", seen, r.longest.Round(time.Millisecond)), nil
 }

@@ -124,7 +124,7 @@ func (r *round) fault(ctx context.Context, step Step, number int, moment *watch)
 		l.meanwhile = func(ctx context.Context) error {
 			played, r.around[step.Name] = true, l
 			r.known = l.known
-			err := r.list(ctx, step.Meanwhile, number+1)
+			err := r.list(context.WithValue(ctx, insideKey{}, true), step.Meanwhile, number+1)
 			err = errors.Join(err, l.ending.Wait())
 			l.known = r.known
 			return err

@@ -11,7 +11,8 @@ import (
 )
 
 // Transfer makes the leader hand its leadership to a node. The fault is over when that node leads,
-// and there is nothing to undo.
+// and there is nothing to undo. If another fault keeps the node from leading, it is enough that the
+// leader has tried.
 type Transfer struct{ OfOne }
 
 func decodeTransfer(n *yaml.Node, d *strictyaml.Document) Fault {
@@ -27,11 +28,15 @@ func (t *Transfer) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &handOver{next}, nil
+	return &handOver{newLeader: next}, nil
 }
 
 // handOver is the strike of Transfer.
-type handOver struct{ newLeader }
+type handOver struct {
+	newLeader
+	from     string // the last leader that took the order
+	hindered string // why the node cannot lead; empty: it can
+}
 
 func (h *handOver) Describe() history.Fault {
 	return history.Fault{Targets: h.targets, What: "to " + h.node}
@@ -45,21 +50,72 @@ func (h *handOver) Before(context.Context, *Env) error { return nil }
 // votes has still unseated the old leader. If the election timers are stopped, no node would then
 // start an election, so Apply makes the node start one.
 func (h *handOver) Apply(ctx context.Context, e *Env) error {
-	handed := false
-	return h.become(ctx, e, func() error {
+	if inside(ctx) && e.hindrance(ctx, h.node) != "" {
+		return h.inVain(ctx, e)
+	}
+	err := h.become(ctx, e, func() error {
 		within, cancel := context.WithTimeout(ctx, attemptPolls*conditionPoll)
 		defer cancel()
 		leader, err := h.leaders.Leader(within)
 		switch {
-		case err != nil && handed:
+		case err != nil && h.from != "":
 			return e.Control.Campaign(ctx, h.node)
 		case err != nil || leader == h.node:
 			return err
 		}
-		err = e.Control.Transfer(ctx, leader, h.node)
-		handed = handed || err == nil
-		return err
+		return h.order(ctx, e, leader)
 	})
+	if err != nil && h.from != "" {
+		if h.hindered = e.hindrance(ctx, h.node); h.hindered != "" {
+			return nil
+		}
+	}
+	return err
+}
+
+func (h *handOver) order(ctx context.Context, e *Env, leader string) error {
+	err := e.Control.Transfer(ctx, leader, h.node)
+	if err == nil {
+		h.from = leader
+	}
+	return err
+}
+
+// inVain orders one transfer to a node that cannot lead. It does not ask the node, which may hang.
+func (h *handOver) inVain(ctx context.Context, e *Env) error {
+	h.hindered = e.hindrance(ctx, h.node)
+	for {
+		leader, err := h.leaders.Leader(ctx)
+		switch {
+		case err != nil:
+		case leader == h.node:
+			err = fmt.Errorf("%s still claims to lead", leader)
+		default:
+			err = h.order(ctx, e, leader)
+		}
+		if err == nil {
+			return nil
+		}
+		if sleep(ctx, conditionPoll); ctx.Err() != nil {
+			return fmt.Errorf("%s, and no other leader took the order: %w", h.hindered, err)
+		}
+	}
+}
+
+// Bites checks that the node leads, unless it cannot.
+func (h *handOver) Bites(ctx context.Context, e *Env) (bool, string, error) {
+	if h.hindered != "" {
+		return true, fmt.Sprintf("%s began to hand over, but %s", h.from, h.hindered), nil
+	}
+	return h.newLeader.Bites(ctx, e)
+}
+
+// Gone has nothing to wait for if the node could not lead.
+func (h *handOver) Gone(ctx context.Context, e *Env) (bool, string, error) {
+	if h.hindered != "" {
+		return true, "nothing to undo", nil
+	}
+	return h.newLeader.Gone(ctx, e)
 }
 
 // newLeader is the common part of strikes that make a node the leader.
