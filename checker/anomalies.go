@@ -26,6 +26,8 @@ const (
 	StuckFollower = "stuck-follower"
 	// CrashedNode depends on how the nodes' processes ended.
 	CrashedNode = "crashed-node"
+	// NoRecovery depends on what the run saw while it waited after the last fault.
+	NoRecovery = "no-recovery"
 
 	// Anomalies of transactions, named after Adya and Elle. G names are cycles of dependencies.
 	G0                = "G0"
@@ -450,6 +452,19 @@ loss, and never served again. The message has its last log lines, and the run di
 verdict is unknown instead if the cause may be damaged files, a failing disk, a wrong clock, an outside signal, a
 port that is taken, or a host that is busy or out of memory or disk space. A scenario allows exits with
 expect: {exits: [n1]}, and slow starts with ready: {within: 5m}.`,
+		},
+		{
+			Name: NoRecovery, Title: "No recovery",
+			About:       "long after the last fault, the cluster or a node still does not serve or follow",
+			Heading:     "The system did not recover",
+			Conclusion:  "All faults were over.",
+			Contradicts: Nothing,
+			More: `All faults were over, and the system had twice the time of its start, of its slowest time-out and of the
+longest fault: usually two minutes. Still no node served writes, or none served reads; or one node was not ready, did
+not follow the leader, or did not serve although every node did before the faults. Typical causes: a leader that waits
+forever for a transfer or a snapshot, a connection that is never opened again, or a deadlock. Hunts always look for
+it. Other runs do if their checks include recovery, or if they would else be unknown. A scenario allows more time
+with timeouts: {slowest: 5m}.`,
 		},
 		{
 			Name: StuckFollower, Title: "Stuck follower",

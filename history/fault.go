@@ -54,6 +54,10 @@ const ClientProtocol = "client-protocol"
 // it runs, but it still does not serve, although it has had every chance.
 const NotBack = "not-back"
 
+// NotRecovered is the value of an Incident like NotBack, about any other node that does not serve
+// or follow. Without a node, it is about the whole cluster.
+const NotRecovered = "not-recovered"
+
 // Interrupted is the F of a Nemesis event that records that the run was ended early. Error says
 // when. Such a run is vacuous at best, because the interesting part may have been still to come.
 const Interrupted = "interrupted"

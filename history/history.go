@@ -13,20 +13,21 @@ import (
 
 // History is a complete recorded run in memory, sorted by what its readers need.
 type History struct {
-	Header     Header
-	Operations []Operation // of clients, without final reads, in the order of their calls
-	FinalReads []Operation // of each node's own state, in the order of their calls
-	Faults     []FaultLife
-	Roles      []Event        // Observer events with F RoleChange, in order
-	Stalls     []Event        // Observer events with F StallSeen, in order
-	Behind     []Event        // Observer events with F Behind, in order
-	FinalLooks *Looks         // nil: the run did not end with such reads
-	Announced  []Announcement // by failpoints, in order
-	Holders    []Holders      // in the order in which they were counted
-	Refusals   []Refusal      // by nodes whose logs were damaged, in order
-	Exits      []Exit         // of nodes, in order, without those that a fault ordered
-	NotBack    []Exit         // the incidents of that name; Words is the end of the node's log
-	Incidents  []string       // what happened to the cluster without an order of the schedule, one line for each cause
+	Header       Header
+	Operations   []Operation // of clients, without final reads, in the order of their calls
+	FinalReads   []Operation // of each node's own state, in the order of their calls
+	Faults       []FaultLife
+	Roles        []Event        // Observer events with F RoleChange, in order
+	Stalls       []Event        // Observer events with F StallSeen, in order
+	Behind       []Event        // Observer events with F Behind, in order
+	FinalLooks   *Looks         // nil: the run did not end with such reads
+	Announced    []Announcement // by failpoints, in order
+	Holders      []Holders      // in the order in which they were counted
+	Refusals     []Refusal      // by nodes whose logs were damaged, in order
+	Exits        []Exit         // of nodes, in order, without those that a fault ordered
+	NotBack      []Exit         // the incidents of that name; Words is the end of the node's log
+	NotRecovered []Exit         // the same
+	Incidents    []string       // what happened to the cluster without an order of the schedule, one line for each cause
 	// BrokenClient is true if one of the incidents is a ClientProtocol.
 	BrokenClient bool
 	// Interrupted says when the run was ended early, such as "after 1.9 s of 4 s"; empty if it was
@@ -210,9 +211,10 @@ func (c *collector) add(e *Event) error {
 func (c *collector) fault(e Event) {
 	switch e.F {
 	case Incident:
-		if Text(e.Value) == `"`+NotBack+`"` {
+		lists := map[string]*[]Exit{`"` + NotBack + `"`: &c.h.NotBack, `"` + NotRecovered + `"`: &c.h.NotRecovered}
+		if list := lists[Text(e.Value)]; list != nil {
 			_, words, _ := strings.Cut(e.Error, LastLine)
-			c.h.NotBack = append(c.h.NotBack, Exit{Node: e.Node, Text: e.Error, Words: words, At: e.At(), Event: e.Index})
+			*list = append(*list, Exit{Node: e.Node, Text: e.Error, Words: words, At: e.At(), Event: e.Index})
 			return
 		}
 		c.causes.Add(e)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"schism/history"
 	"schism/nemesis"
@@ -67,7 +68,13 @@ func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
 	client := connect()
 	defer func() { client.Close() }()
 	op := workload.Op{
-		F: q.F, Key: q.Key, Model: a.r.kind().Model, Value: q.Value, Name: q.Name, Size: w.ValueSize,
+		F: q.F, Key: q.Key, Model: a.r.kind().Model, Value: q.Value, Name: q.Name,
+		Size: a.r.size, Mixed: w.LargestValue > 0,
+	}
+	if q.EveryKey {
+		last, err := a.readAll(client, q, op, timeout)
+		again(nemesis.Reply{Kind: last.Kind, Error: last.Error})
+		return err
 	}
 	for {
 		answer, err := workload.Do(a.r.tally, client, q.Process, q.Node, op, timeout)
@@ -82,6 +89,31 @@ func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
 			client = connect()
 		}
 	}
+}
+
+// readAll reads each key that clients have used, and returns the last answer. It gives up when the
+// node has not served a read for timeout.
+func (a *asker) readAll(
+	client workload.Client, q nemesis.Question, op workload.Op, timeout time.Duration,
+) (last workload.Answer, err error) {
+	const pause = 50 * time.Millisecond
+	last = workload.Answer{Kind: history.Fail, Error: "clients have used no key"}
+	for _, op.Key = range a.r.tally.used() {
+		for limit := time.Now().Add(timeout); ; time.Sleep(pause) {
+			workload.Prepare(context.Background(), client)
+			last, err = workload.Do(a.r.tally, client, q.Process, q.Node, op, max(time.Until(limit), pause))
+			if err != nil || last.Kind == history.OK {
+				break
+			}
+			if last.Kind == history.Info || time.Until(limit) < pause || a.r.halted.Load() {
+				return last, nil
+			}
+		}
+		if err != nil {
+			return last, fmt.Errorf("ask a read of %s at %s: %w", op.Key, q.Node, err)
+		}
+	}
+	return last, nil
 }
 
 // canAsk returns an error if the system does not support the operations of the schedule.

@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"time"
 
+	"schism/checker"
+	"schism/checker/nodes"
 	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/final"
@@ -23,21 +26,36 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		System: r.s.Cluster.Options, Observer: r.watch, Recorder: r.recorder.Load(), Log: r.log,
 		Report: r.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
 		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
-		Dial: r.dial, Timeout: r.s.Workload.Timeout, ValueSize: r.s.Workload.ValueSize,
-		Restarts: final.Restarts{
-			Restarted: r.env.Load().Restarted, AllServed: r.tally.allServed(r.serving()), Share: processorShare,
-			Disturbed: func() bool { return r.exited.disturbed() || memoryKills() > r.killsBefore },
-			LastWords: r.lastWords,
-		},
+		Dial: r.dial, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Recovery: r.recovery(),
 	}
 	err := last.Read(ctx, process)
 	if err == nil {
-		err = last.AwaitRestarted(asked)
+		err = last.AwaitRecovery(asked)
 	}
 	if ctx.Err() != nil {
 		err = errors.Join(err, r.recordInterrupt("during the last reads"))
 	}
 	return err
+}
+
+// unusedRound names keys that no run on the same cluster has.
+const unusedRound = 1000
+
+// recovery says what the system owes after the last fault.
+func (r *run) recovery() final.Recovery {
+	unused := r.s.Workload.Options()
+	unused.Round, unused.WriteOnce = unusedRound+r.o.Round, 0
+	// The wait takes minutes, and would add little to a run that has its anomaly.
+	expect := r.s.Expect
+	wanted := !r.halted.Load() && !slices.Contains(expect.Allow, checker.NoRecovery)
+	others := len(expect.Anomalies) > 0 && !slices.Contains(expect.Anomalies, checker.NoRecovery)
+	return final.Recovery{
+		Service: &r.tally.service, Slowest: r.s.Slowest(),
+		Always: wanted && slices.Contains(r.s.Checks, nodes.Recovery{}.Name()), IfUnknown: wanted && !others,
+		Readers: r.s.Readers(), Writers: r.s.Writers(), Unused: r.kind().New(unused),
+		Restarted: r.env.Load().Restarted, Share: processorShare, LastWords: r.lastWords,
+		Disturbed: func() bool { return r.exited.disturbed() || memoryKills() > r.killsBefore },
+	}
 }
 
 // lastWords returns the line at the end of a node's log that best explains a failure, or "".

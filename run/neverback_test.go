@@ -114,10 +114,10 @@ func TestRun_CrashedAfterRestart(t *testing.T) {
 			checker.Unknown, "not become ready"},
 		"it hangs on a very busy machine": {hang, []string{plain, early}, 0.1, checker.Unknown, "very busy"},
 		"another node hangs with it": {func(c *memory.Cluster, node string) { c.Hang(node); c.Hang("n2") },
-			[]string{plain, early}, 1, checker.Unknown, "n2 fails too"},
+			[]string{plain, early}, 1, checker.Invalid, "n2 fails too"}, // n2 itself has not recovered
 		"it hangs after it has served": {func(c *memory.Cluster, node string) {
 			time.AfterFunc(900*time.Millisecond, func() { c.Hang(node) })
-		}, []string{plain, early}, 1, checker.Unknown, "did serve after its restart"},
+		}, []string{plain, early}, 1, checker.Invalid, "No recovery: n3 still does not serve"},
 	} {
 		virtually(t, name, func(t *testing.T) {
 			defer func(usual func() float64) { processorShare = usual }(processorShare)
@@ -129,7 +129,7 @@ func TestRun_CrashedAfterRestart(t *testing.T) {
 				t.Errorf("the run waited until %v for a node that had exited", h.End)
 			}
 			r := outcome.Result
-			if found(r, checker.CrashedNode) {
+			if len(r.Anomalies) > 0 {
 				r.Why = append(r.Why, r.Anomalies[0].Message)
 			}
 			wantVerdict(t, r, c.want, c.why)

@@ -16,6 +16,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/reasons"
+	"schism/run/internal/final"
 )
 
 // runLog writes the events of a run to schism.log, with times, and shows them to the user. No
@@ -122,7 +123,8 @@ func (l *runLog) Close() error { return errors.Join(l.spool.Close(), l.file.Clos
 
 // tally records the events of clients, counts the outcomes of operations, and notes their keys.
 type tally struct {
-	rec *history.Recorder
+	rec     *history.Recorder
+	service final.Service
 
 	mu           sync.Mutex
 	calls        map[history.Process]int64 // process → time of its invocation
@@ -130,18 +132,17 @@ type tally struct {
 	fails, infos reasons.Count
 	latency      []time.Duration // of the ok operations
 	keys         map[string]bool // that operations used
-	faulted      bool            // the first fault has begun
-	served       map[string]bool // the nodes that served a read before it
 }
 
 func newTally(rec *history.Recorder) *tally {
 	return &tally{rec: rec, calls: make(map[history.Process]int64), counts: make(map[history.Kind]int),
-		keys: make(map[string]bool), served: make(map[string]bool)}
+		keys: make(map[string]bool)}
 }
 
 // Record records e and counts it.
 func (t *tally) Record(e history.Event) (history.Event, error) {
 	e, err := t.rec.Record(e)
+	t.service.Note(e)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if e.Kind == history.Invoke {
@@ -157,9 +158,6 @@ func (t *tally) Record(e history.Event) (history.Event, error) {
 		t.infos.Add("", e.Key, e.Error)
 	case history.OK:
 		t.latency = append(t.latency, time.Duration(e.Time-t.calls[e.Process]))
-		if !t.faulted && !t.served[e.Node] && (e.F == history.Dequeue || !history.Changes(e.F, e.Value)) {
-			t.served[e.Node] = true
-		}
 	}
 	delete(t.calls, e.Process)
 	return e, err
@@ -181,20 +179,6 @@ func (t *tally) used() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slices.Sorted(maps.Keys(t.keys))
-}
-
-// fault notes that a fault has begun.
-func (t *tally) fault() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.faulted = true
-}
-
-// allServed reports whether each of these nodes served a read before the first fault.
-func (t *tally) allServed(nodes []string) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return !slices.ContainsFunc(nodes, func(node string) bool { return !t.served[node] })
 }
 
 // reasons returns the main reasons for fail and info since its last call.

@@ -92,6 +92,7 @@ type run struct {
 	tally   *tally
 	// generator makes the operations of the clients; nil until they start.
 	generator workload.Generator
+	size      int                              // of the values, or of the largest ones
 	recorder  atomic.Pointer[history.Recorder] // nil until the history begins
 	board     atomic.Pointer[nemesis.Board]    // set while the control ports are in use
 	env       atomic.Pointer[nemesis.Env]      // set before the first fault
@@ -287,6 +288,9 @@ func (r *run) connect(ctx context.Context) error {
 		return err
 	}
 	r.wrote = true
+	if err := r.tryPadding(ctx); err != nil {
+		return err
+	}
 	r.runner = r.newRunner()
 	waiting.Next(ctx, "the clients to start and connect")
 	r.runner.Open(ctx)
@@ -324,6 +328,7 @@ func (r *run) beginHistory() error {
 	}
 	r.recorder.Store(rec)
 	r.tally = newTally(rec)
+	r.tally.service.Direct = cmp.Or(r.s.Workload.Retry, workload.RetryNone) == workload.RetryNone
 	r.runner.Recorder = r.tally
 	r.log.clock(rec.Now)
 	r.view.startClock(rec.Now)
@@ -460,7 +465,8 @@ func (r *run) newRunner() *workload.Runner {
 		Seed:         r.s.Seed,
 		Generator:    r.generator,
 		Model:        r.kind().Model,
-		Size:         w.ValueSize,
+		Size:         r.size,
+		Mixed:        w.LargestValue > 0,
 		Dial:         r.dial,
 		FirstProcess: r.s.FirstProcess(),
 	}

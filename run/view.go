@@ -193,9 +193,9 @@ type viewRecorder struct {
 func (s viewRecorder) Record(e history.Event) (history.Event, error) {
 	e, err := s.history.Record(e)
 	s.view.addFault(e)
-	if _, fault := history.FaultOf(e); fault {
+	if f, fault := history.FaultOf(e); fault {
 		s.watch.ForgetStandstills()
-		s.tally.fault()
+		s.tally.service.Fault(f, e.At())
 	}
 	return e, err
 }

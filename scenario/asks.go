@@ -97,7 +97,7 @@ func (s *Scenario) Keys() []string {
 	kind, _ := workload.Find(s.Workload.Name) // Parse has checked it
 	keys := kind.New(s.Workload.Options()).Keys()
 	for _, a := range s.Asks() {
-		if !slices.Contains(keys, a.Key) {
+		if !a.EveryKey && !slices.Contains(keys, a.Key) {
 			keys = append(slices.Clip(keys), a.Key)
 		}
 	}

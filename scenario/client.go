@@ -233,10 +233,7 @@ func (s *Scenario) checkClient(d *strictyaml.Document) {
 			"the driver %s does not support the workload %s", driver, kind.Name)
 		return
 	}
-	if _, can := s.Client.Options.(clients.Sizer); s.Workload.ValueSize > 0 && !can {
-		d.Errorf("leave it out", []any{&s.Workload.ValueSize, &s.Workload},
-			"the driver %s does not support value-size", driver)
-	}
+	s.checkSizes(driver, d)
 	if _, can := s.Client.Options.(clients.Aborter); s.Workload.Aborts > 0 && !can {
 		d.Errorf("leave it out", []any{&s.Workload.Aborts, &s.Workload},
 			"the driver %s does not support aborts", driver)
@@ -254,6 +251,23 @@ func (s *Scenario) checkClient(d *strictyaml.Document) {
 	}
 	for _, a := range s.Asks() {
 		lacks(a.F, &a.F, a)
+	}
+}
+
+// checkSizes reports large values that the driver cannot store.
+func (s *Scenario) checkSizes(driver string, d *strictyaml.Document) {
+	w := &s.Workload
+	_, can := s.Client.Options.(clients.Sizer)
+	_, ofUser := s.Client.Options.(clients.UserSizer)
+	for name, size := range map[string]*int{"value-size": &w.ValueSize, "largest-value": &w.LargestValue} {
+		switch {
+		case *size <= 0:
+		case !can:
+			d.Errorf("leave it out", []any{size, w}, "the driver %s does not support %s", driver, name)
+		case ofUser && (w.Mix.Read == 0 || w.Mix.Write == 0):
+			d.Errorf("leave it out, or use the workload register", []any{size, w},
+				"the driver %s supports %s only for a workload that reads and writes registers", driver, name)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -9,7 +10,6 @@ import (
 	"schism/checker/liveness"
 	"schism/checker/staleness"
 	"schism/configs/strictyaml"
-	"schism/systems"
 	"schism/workload"
 )
 
@@ -17,16 +17,12 @@ import (
 // machine stands still for half an election timeout, it may cause an election by itself.
 func (s *Scenario) LivenessLimits() liveness.Limits {
 	l := s.Limits
-	if e, ok := s.Cluster.Options.(systems.Elector); ok && l.Stall == 0 {
-		l.Stall = e.LeastElectionTimeout() / 2
-	}
-	if l.Stall == 0 {
-		l.Stall = liveness.UsualStall
-	}
+	l.Stall = cmp.Or(l.Stall, s.ElectionTimeout()/2, liveness.UsualStall)
 	return l
 }
 
 func (s *Scenario) checkLimits(d *strictyaml.Document) {
+	s.Timeouts.check(d)
 	l := &s.Limits
 	if !d.Has(l) {
 		return

@@ -54,7 +54,7 @@ func (s *Scenario) ModelName() string {
 }
 
 func (w WorkloadSpec) Options() workload.Options {
-	return workload.Options{Keys: w.Keys, Mix: w.Mix.byF(), Aborts: int(w.Aborts)}
+	return workload.Options{Keys: w.Keys, Mix: w.Mix.byF(), Aborts: int(w.Aborts), WriteOnce: int(w.WriteOnce)}
 }
 
 func (s *Scenario) Plan() judge.Plan {

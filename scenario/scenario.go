@@ -44,6 +44,7 @@ type Scenario struct {
 	Alone    bool             `yaml:"alone,omitempty"`
 	Cluster  ClusterSpec      `yaml:"cluster"`
 	Client   ClientSpec       `yaml:"client,omitempty"`
+	Timeouts Timeouts         `yaml:"timeouts,omitempty"` // of the system
 	Workload WorkloadSpec     `yaml:"workload"`
 	Nemesis  nemesis.Schedule `yaml:"nemesis,omitempty"`
 	// Isolation is the isolation level that the system promises. The default is the strictest one.

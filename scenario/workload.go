@@ -29,6 +29,11 @@ type WorkloadSpec struct {
 	WritesAt nemesis.Group `yaml:"writes-at,flow,omitempty"`
 	// ValueSize is how many bytes the system stores for each value, at least.
 	ValueSize int `yaml:"value-size,omitempty"`
+	// LargestValue gives the values mixed sizes, up to this many bytes. Half of them stay small.
+	LargestValue int `yaml:"largest-value,omitempty"`
+	// WriteOnce is the share of the reads and writes of registers that go to keys which are written
+	// only once. No later write covers the loss of such a value.
+	WriteOnce nemesis.Percent `yaml:"write-once,omitempty"`
 	// Aborts is the share of the transactions with writes that the system must abort after it executed
 	// them.
 	Aborts nemesis.Percent `yaml:"aborts,omitempty"`
@@ -94,6 +99,17 @@ func (w *WorkloadSpec) check(d *strictyaml.Document) {
 	if w.ValueSize < 0 || w.ValueSize > maxSize {
 		d.Errorf("", []any{&w.ValueSize, w}, "value-size must be between 0 and %d bytes, found %d", maxSize, w.ValueSize)
 	}
+	if w.LargestValue < 0 || w.LargestValue > maxSize {
+		d.Errorf("", []any{&w.LargestValue, w}, "largest-value must be between 0 and %d bytes, found %d", maxSize,
+			w.LargestValue)
+	}
+	if w.LargestValue > 0 && w.ValueSize > 0 {
+		d.Errorf("remove one of them", []any{&w.LargestValue, w}, "values have either one value-size or mixed sizes")
+	}
+	if ok && w.WriteOnce > 0 && kind.Model != history.ModelCASRegister {
+		d.Errorf("leave it out, or use the workload register", []any{&w.WriteOnce, w},
+			"write-once is for registers, which the workload %s does not write", kind.Name)
+	}
 	if w.Duration <= 0 {
 		d.Errorf("write duration: 10s", []any{&w.Duration, w}, "duration must be greater than 0")
 	}
@@ -117,6 +133,11 @@ func (w *WorkloadSpec) check(d *strictyaml.Document) {
 			refuseFresh(kind, []any{&w.Retry, w}, d)
 		}
 	}
+}
+
+// Size returns the size of the values, or of the largest ones if their sizes are mixed.
+func (w WorkloadSpec) Size() (bytes int, mixed bool) {
+	return max(w.ValueSize, w.LargestValue), w.LargestValue > 0
 }
 
 // checkWatchers reports watchers that have nothing to read, or leave a node without other clients.

@@ -37,7 +37,8 @@ type CheckKind struct {
 	// Models lists the models that the check supports, if it needs only a history. nil means that it
 	// needs a whole run, and does not depend on the model.
 	Models []string
-	// Asked checks run only if a scenario names them, because they add nothing to the others.
+	// Asked checks run only if a scenario names them: they add nothing to the others, or ask for more
+	// than a system may promise.
 	Asked bool
 	// Live checks can judge the beginning of a history: a later event cannot disprove their findings.
 	Live bool
@@ -69,6 +70,10 @@ func Checks() []CheckKind {
 			About: "unavailability and leader changes stay within the limits of the scenario; without limits they " +
 				"are only measured",
 			New: func(p Promise, _ checker.Limits) checker.Checker { return liveness.Checker{Limits: p.Liveness} },
+		}, {
+			Name: "recovery", Asked: true,
+			About: "after the last fault the system serves reads and writes again, and every node follows",
+			New:   func(Promise, checker.Limits) checker.Checker { return nodes.Recovery{} },
 		}, {
 			Name: "sessions",
 			About: "each client sees a consistent session: read your writes, monotonic reads and writes, writes " +

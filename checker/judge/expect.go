@@ -80,6 +80,7 @@ func (e Expect) met(r *checker.Result, forgiven checker.Verdict) (bool, []string
 	}
 	if len(e.Anomalies) > 0 && len(why) == 0 {
 		delete(found, checker.CrashedNode) // a broken system may crash as well
+		delete(found, checker.NoRecovery)
 	}
 	var others []string
 	for name := range found {

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
@@ -60,7 +61,8 @@ func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
 // proof that the system is to blame.
 func (c Exits) Incidents(h *history.History) []string {
 	_, excused := c.sort(h)
-	return slices.Concat(h.Incidents, excused.Strings())
+	_, stalled := notRecovered(h)
+	return slices.Concat(h.Incidents, excused.Strings(), stalled.Strings())
 }
 
 // sort separates the nodes that crashed from those that have an excuse.
@@ -78,10 +80,14 @@ func (c Exits) sort(h *history.History) (crashed []history.Exit, excused history
 		}
 	}
 	for _, x := range h.NotBack {
-		if slices.Contains(c.Allowed, x.Node) { // its state is missing, so the run cannot be valid
+		switch {
+		case servedAgain(h, x): // it has not crashed at its start, and Recovery judges it
+		case slices.Contains(c.Allowed, x.Node): // its state is missing, so the run cannot be valid
 			add(x, "the scenario allows it to crash")
-		} else {
-			add(x, excuseNotBack(h, x))
+		case lastRestart(h, x) == nil:
+			add(x, cmp.Or(excuseNoService(h, x), "it was neither killed nor restarted"))
+		default:
+			add(x, excuseNoService(h, x))
 		}
 	}
 	return crashed, excused
@@ -99,19 +105,19 @@ func lastRestart(h *history.History, x history.Exit) (last *history.FaultLife) {
 	return last
 }
 
-// excuseNotBack returns why a node may not serve without a bug, or nothing if only a bug explains
-// it. A node may wait for the others, so their excuses count too.
-func excuseNotBack(h *history.History, x history.Exit) string {
+// servedAgain reports whether a node has served a client since its last restart.
+func servedAgain(h *history.History, x history.Exit) bool {
 	restart := lastRestart(h, x)
-	switch {
-	case len(h.Exits)+len(h.Refusals) > 0:
-		return "it may wait for a node that has exited"
-	case restart == nil:
-		return "it was neither killed nor restarted"
-	case slices.ContainsFunc(h.Operations, func(o history.Operation) bool {
+	return restart != nil && slices.ContainsFunc(h.Operations, func(o history.Operation) bool {
 		return o.Node == x.Node && o.Outcome == history.OK && o.CallTime > restart.End
-	}):
-		return "it did serve after its restart"
+	})
+}
+
+// excuseNoService returns why a node or the cluster may not serve without a bug, or nothing if only
+// a bug explains it. A node may wait for the others, so their excuses count too.
+func excuseNoService(h *history.History, x history.Exit) string {
+	if len(h.Exits)+len(h.Refusals) > 0 {
+		return "it may wait for a node that has exited"
 	}
 	for i := range h.Faults {
 		if f := &h.Faults[i]; f.ActiveAt(x.At) {

@@ -47,11 +47,24 @@ type Reader struct {
 	Timeout   time.Duration // of one operation
 	ValueSize int
 
-	Restarts
+	Recovery
 
 	began  time.Time       // of Read, on the clock of the run
 	free   history.Process // the first number that no read has used
 	served map[string]bool // the nodes that have answered a read
+	// troubled is true if the cluster did not recover in time for the last reads. Of the nodes, behind
+	// are those that had not caught up with its leader.
+	troubled bool
+	behind   []string
+}
+
+// Scratch is a key for what a run tries out before its history begins. No check knows it.
+const Scratch = "schism-try"
+
+// notReady records why the last reads prove nothing.
+func (r *Reader) notReady(node, what string) {
+	r.troubled = true
+	r.Report(cluster.Incident{Node: node, Kind: NotReady, What: what})
 }
 
 func (r *Reader) node(name string) cluster.Node {
@@ -134,8 +147,7 @@ func (r *Reader) readyAgain(ctx context.Context) {
 		return
 	}
 	if err != nil {
-		what := "the cluster did not become ready again after the last fault: " + err.Error()
-		r.Report(cluster.Incident{Kind: NotReady, What: what})
+		r.notReady(wholeCluster, "the cluster did not become ready again after the last fault: "+err.Error())
 		return
 	}
 	r.Log.Event("after the last fault %s", state)
@@ -171,7 +183,7 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 			if exited {
 				what = "cannot agree with the other nodes: " + observer.ErrGone.Error()
 			}
-			r.Report(cluster.Incident{Node: node, Kind: NotReady, What: what})
+			r.notReady(node, what)
 			return false
 		}
 	}
@@ -200,6 +212,7 @@ func (r *Reader) recovered(ctx context.Context) (observer.Recovery, error) {
 	defer cancel()
 	began := time.Now()
 	reached, err := r.Observer.CaughtUp(bounded)
+	r.troubled = err != nil
 	switch {
 	case err == nil:
 		r.Log.Event("all nodes have caught up after %v", time.Since(began).Round(time.Millisecond))
@@ -213,6 +226,7 @@ func (r *Reader) recovered(ctx context.Context) (observer.Recovery, error) {
 		r.Log.Printf("the cluster did not recover within %v: %v", r.Recover, err)
 		return reached, nil
 	}
+	r.behind = reached.Behind
 	return reached, r.Observer.RecordLags(ctx, reached)
 }
 
@@ -263,6 +277,12 @@ func (r *Reader) finalState(
 	ctx, cancel := context.WithTimeout(ctx, max(r.Timeout, r.Observer.Timeout()))
 	defer cancel()
 	state, err := system.State(ctx, r.node(node))
+	delete(state.State, Scratch)
+	if r.ValueSize > 0 {
+		for key, value := range state.State {
+			state.State[key] = workload.Unpadded(value)
+		}
+	}
 	if r.Reused { // the other keys are those of earlier runs
 		own := r.Generator.Keys()
 		maps.DeleteFunc(state.State, func(key string, _ history.Value) bool { return !slices.Contains(own, key) })
@@ -281,10 +301,18 @@ func (r *Reader) finalState(
 	return state, e.Kind == history.OK, err
 }
 
+// note notes the outcome of one of the last reads.
+func (r *Reader) note(p history.Process, node string, outcome history.Kind) {
+	if r.served == nil {
+		r.served = make(map[string]bool)
+	}
+	r.free, r.served[node] = p+1, r.served[node] || outcome == history.OK
+}
+
 // notLookedAt records why the final looks did not come to their end. Nothing is missing if it is
 // empty.
 func (r *Reader) notLookedAt(missing string) {
 	if missing != "" {
-		r.Report(cluster.Incident{Kind: NotReady, What: missing})
+		r.notReady(wholeCluster, missing)
 	}
 }

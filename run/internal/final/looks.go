@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math/bits"
 	"slices"
 	"time"
 
@@ -26,7 +27,8 @@ func (r *Reader) finalLooks(
 		return looks, "", nil
 	}
 	l := looker{Reader: r, process: process, through: through, clients: make(map[string]workload.Client),
-		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string)}
+		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string),
+		failures: make(map[string]uint)}
 	defer l.close()
 	waiting.Next(ctx, "the final reads")
 	looks.Keys = len(r.Keys)
@@ -58,6 +60,7 @@ type looker struct {
 	process  history.Process // of the next operation
 	through  func(context.Context) ([]string, error)
 	clients  map[string]workload.Client // by node
+	failures map[string]uint            // of each node, in a row
 	seen     map[string]bool            // what was taken out of a queue
 	progress time.Time                  // when something new came last
 	heard    map[string]bool            // the nodes that have answered in time
@@ -65,8 +68,8 @@ type looker struct {
 }
 
 func (l *looker) close() {
-	for _, client := range l.clients {
-		client.Close()
+	for node := range l.clients {
+		l.hangUp(node)
 	}
 }
 
@@ -153,6 +156,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 		case quiet:
 			return cmp.Or(refused.ByNode(), "no node answered"), nil
 		case !taken:
+			l.close() // the next attempt has new connections
 			waiting.Seen(ctx, fmt.Sprintf("key %s: %s", key, refused.ByNode()))
 			wait.For(ctx, finalPoll)
 		}
@@ -162,8 +166,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 
 // ask reads a key through a node. An answer is in time even if it is a refusal.
 func (l *looker) ask(ctx context.Context, node, key string) (a workload.Answer, inTime bool, err error) {
-	a, took, err := l.finalLook(ctx, l.clients, node, l.process, l.Kind.Look(key), l.Timeout)
-	l.process++
+	a, took, err := l.finalLook(ctx, node, key)
 	inTime = a.Kind == history.OK || took < l.Timeout
 	l.heard[node] = l.heard[node] || inTime
 	return a, inTime, err
@@ -194,27 +197,37 @@ func (r *Reader) lacking() []string {
 	return slices.DeleteFunc(slices.Clone(r.Keys), func(key string) bool { return !ok || d.Undelivered(key) == 0 })
 }
 
-// finalLook asks through the client of the node, which is replaced after a failure. took does not
-// count the start of a new client.
-func (r *Reader) finalLook(
-	ctx context.Context, clients map[string]workload.Client, node string, p history.Process, op workload.Op,
-	timeout time.Duration,
-) (a workload.Answer, took time.Duration, err error) {
-	if clients[node] == nil {
-		clients[node] = r.Dial(node)
+// finalLook reads a key through a node. took does not count the start of a new client.
+//
+// A client is replaced after 1, 2, 4, 8 failures and so on. Its connection may be broken, but a
+// node that only follows refuses every key, and a program for each of them would take minutes.
+func (l *looker) finalLook(ctx context.Context, node, key string) (a workload.Answer, took time.Duration, err error) {
+	if l.clients[node] == nil {
+		l.clients[node] = l.Dial(node)
 	}
-	workload.Prepare(ctx, clients[node])
-	op.Model, op.Size = r.Kind.Model, r.ValueSize
+	workload.Prepare(ctx, l.clients[node])
+	op := l.Kind.Look(key)
+	op.Model, op.Size = l.Kind.Model, l.ValueSize
 	began := time.Now()
-	a, err = workload.Do(r.Recorder, clients[node], p, node, op, timeout)
+	a, err = workload.Do(l.Recorder, l.clients[node], l.process, node, op, l.Timeout)
 	took = time.Since(began)
-	r.note(p, node, a.Kind)
-	if d, ok := r.Generator.(workload.Deliverer); ok {
+	l.note(l.process, node, a.Kind)
+	l.process++
+	l.Service.of(reads).now[node] = a.Kind == history.OK
+	if d, ok := l.Generator.(workload.Deliverer); ok {
 		d.Done(op, a)
 	}
-	if a.Kind != history.OK {
-		clients[node].Close()
-		delete(clients, node)
+	if a.Kind == history.OK {
+		l.failures[node] = 0
+		return a, took, err
+	}
+	if l.failures[node]++; a.Kind == history.Info || took >= l.Timeout || bits.OnesCount(l.failures[node]) == 1 {
+		l.hangUp(node)
 	}
 	return a, took, err
+}
+
+func (l *looker) hangUp(node string) {
+	l.clients[node].Close()
+	delete(l.clients, node)
 }

@@ -13,18 +13,17 @@ import (
 )
 
 // unrecorded is a Recorder and a Log that drop everything.
-type unrecorded struct{}
+type unrecorded struct{ Unrecorded }
 
-func (unrecorded) Record(e history.Event) (history.Event, error) { return e, nil }
-func (unrecorded) Printf(string, ...any)                         {}
-func (unrecorded) Event(string, ...any)                          {}
+func (unrecorded) Printf(string, ...any) {}
+func (unrecorded) Event(string, ...any)  {}
 
 // readerOf returns a Reader for the keys of a workload.
 func readerOf(name string, dial func(string) workload.Client, limit time.Duration, keys ...string) *Reader {
 	kind, _ := workload.Find(name)
 	return &Reader{
 		Recorder: unrecorded{}, Log: unrecorded{}, Limit: limit, Kind: kind, Keys: keys, Dial: dial,
-		Timeout: 50 * time.Millisecond,
+		Timeout: 50 * time.Millisecond, Recovery: Recovery{Service: new(Service)},
 	}
 }
 

@@ -26,6 +26,10 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 		switch {
 		case n.refuses:
 			a = workload.Answer{Kind: history.Fail, Error: "still loading"}
+		case c.has(leaderOnly) && c.leader != cl.to.Name:
+			a = workload.Answer{Kind: history.Fail, Error: "not the leader"}
+		case c.has(wedged) && c.term > 1 && op.F != history.Read:
+			a = workload.Answer{Kind: history.Fail, Error: "a transfer is in progress"}
 		case c.served(cl.to.Name):
 			a = c.execute(op)
 		case op.F == history.Read && c.has(staleReads):

@@ -12,11 +12,20 @@ import (
 
 // The defects that a scenario can name in cluster.options.defects.
 const (
-	staleReads   = "stale-reads"   // a node without a leader answers reads from its own state
-	lostWrites   = "lost-writes"   // all data is gone when all nodes are down
-	deposedStuck = "deposed-stuck" // a leader that is deposed applies nothing more
-	deposedSlow  = "deposed-slow"  // it applies one entry in each slowApply
+	staleReads    = "stale-reads"    // a node without a leader answers reads from its own state
+	lostWrites    = "lost-writes"    // all data is gone when all nodes are down
+	deposedStuck  = "deposed-stuck"  // a leader that is deposed applies nothing more
+	deposedSlow   = "deposed-slow"   // it applies one entry in each slowApply
+	deposedAstray = "deposed-astray" // it follows no leader any more
+	deposedLate   = "deposed-late"   // it follows the next leader only after backOff
+	deposedSkips  = "deposed-skips"  // it skips the entries that it has missed
+	wedged        = "wedged"         // all leaders but the first refuse writes
+	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
+	noFailover    = "no-failover"    // no defect: only the first node can lead
 )
+
+var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
+	wedged, leaderOnly, noFailover}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -24,6 +33,7 @@ const (
 	// election is how long a majority needs to elect a leader.
 	election  = 300 * time.Millisecond
 	slowApply = 7 * time.Second
+	backOff   = 100 * time.Second
 )
 
 // entry is a committed write.
@@ -40,6 +50,7 @@ type node struct {
 	term    uint64
 	leader  string
 	deposed bool
+	away    time.Time // until then it follows no leader
 	applied int       // entries of the log
 	last    time.Time // when it applied the last of them
 	data    map[string]history.Value
@@ -70,18 +81,31 @@ func (c *Cluster) hasMajority(name string) bool {
 }
 
 // served reports whether a node talks with a leader that has a majority.
-func (c *Cluster) served(name string) bool { return c.leader != "" && c.talk(c.leader, name) }
+func (c *Cluster) served(name string) bool {
+	return c.leader != "" && c.talk(c.leader, name) && !time.Now().Before(c.nodes[name].away)
+}
 
-// step elects a leader if that is due: the first node with a majority. Then the nodes follow it.
+// candidate returns the first of the nodes with a majority that have applied most, or "".
+func (c *Cluster) candidate() (best string) {
+	for i, name := range c.spec.Nodes {
+		able := c.hasMajority(name) && (i == 0 || !c.has(noFailover)) && !time.Now().Before(c.nodes[name].away)
+		if able && (best == "" || c.nodes[name].applied > c.nodes[best].applied) {
+			best = name
+		}
+	}
+	return best
+}
+
+// step elects a leader if that is due. Then the nodes follow it.
 func (c *Cluster) step() {
 	if c.leader != "" && !c.hasMajority(c.leader) {
 		c.leader, c.vacant = "", time.Now()
 	}
-	switch i := slices.IndexFunc(c.spec.Nodes, c.hasMajority); {
-	case i < 0:
+	switch next := c.candidate(); {
+	case next == "":
 		c.vacant = time.Now()
 	case c.leader == "" && time.Since(c.vacant) >= election:
-		c.leader = c.spec.Nodes[i]
+		c.leader = next
 		c.term++
 	}
 	if c.has(lostWrites) && c.count(func(name string) bool { return c.nodes[name].state != cluster.Stopped }) == 0 {
@@ -92,11 +116,26 @@ func (c *Cluster) step() {
 		}
 	}
 	for name, n := range c.nodes {
+		if c.served(name) && n.leader == name && c.leader != name {
+			c.depose(n)
+		}
 		if c.served(name) {
-			n.deposed = n.deposed || n.leader == name && c.leader != name
 			n.term, n.leader = c.term, c.leader
 			c.apply(n)
 		}
+	}
+}
+
+// depose lets a leader learn that another node leads.
+func (c *Cluster) depose(n *node) {
+	n.deposed, n.leader = true, ""
+	switch {
+	case c.has(deposedAstray):
+		n.away = time.Now().Add(24 * time.Hour)
+	case c.has(deposedLate):
+		n.away = time.Now().Add(backOff)
+	case c.has(deposedSkips):
+		n.applied = len(c.log)
 	}
 }
 

@@ -34,7 +34,7 @@ type plain struct {
 
 func (p *plain) Check(d *strictyaml.Document) {
 	for _, name := range p.Defects {
-		if !slices.Contains([]string{staleReads, lostWrites, deposedStuck, deposedSlow}, name) {
+		if !slices.Contains(defects, name) {
 			d.Errorf("", []any{&p.Defects}, "unknown defect %q", name)
 		}
 	}

@@ -89,6 +89,7 @@ type sighting struct {
 	err    error
 	at     time.Time
 	leads  time.Time // when the node began to claim that it leads; zero: it does not
+	named  bool      // it has named a leader, now or earlier
 }
 
 // New returns an observer that has seen nothing yet.
@@ -272,7 +273,7 @@ func (o *Observer) look(ctx context.Context, node string) history.Role {
 	case claim.IsZero():
 		claim = now
 	}
-	o.seen[node] = sighting{status: s, err: err, at: now, leads: claim}
+	o.seen[node] = sighting{status: s, err: err, at: now, leads: claim, named: o.seen[node].named || s.Leader != ""}
 	if err == nil {
 		o.note(node, s)
 	}

@@ -1,0 +1,45 @@
+package nodes
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/history"
+)
+
+// The run has waited in vain. The history decides whether the system is to blame.
+func TestRecovery_Excuses(t *testing.T) {
+	fault := func(kind string, effect history.Effect, healed time.Duration) history.FaultLife {
+		return history.FaultLife{F: kind, ID: 1, Text: kind, Start: time.Second, Active: time.Second, End: 2 * time.Second,
+			Healed: healed, Events: []history.Fault{{ID: 1, Effects: history.On([]string{"n2"}, effect)}}}
+	}
+	const over = 2 * time.Second
+	for name, c := range map[string]struct {
+		fault  history.FaultLife
+		answer string
+		excuse string
+	}{
+		"a kill":            {fault("kill", history.Down, over), "no leader", ""},
+		"a slow clock":      {fault("clock", history.ClockWrong, over), "no leader", ""},
+		"a wrong date":      {fault("wall-clock", history.ClockWrong, over), "no leader", "wall-clock may be the cause"},
+		"damage":            {fault("damage-files", history.Damaged, over), "no leader", "damage-files may be the cause"},
+		"a full disk":       {fault("full-disk", history.DiskFailed, over), "no leader", "full-disk may be the cause"},
+		"a command":         {fault("run", history.Commanded, over), "no leader", "run may be the cause"},
+		"not proved gone":   {fault("pause", history.Paused, -1), "no leader", "pause may still be active"},
+		"the store is full": {fault("kill", history.Down, over), "database space exceeded", "the workload or the machine"},
+	} {
+		h := &history.History{Header: history.Header{Nodes: []string{"n1", "n2", "n3"}},
+			Faults:       []history.FaultLife{c.fault},
+			NotRecovered: []history.Exit{{Text: "all writes fail (" + c.answer + ")", At: 3 * time.Minute}}}
+		check, incidents := Recovery{}.Check(t.Context(), h), strings.Join(Exits{}.Incidents(h), "; ")
+		want := checker.Unknown
+		if c.excuse == "" {
+			want = checker.Invalid
+		}
+		if check.Verdict != want || !strings.Contains(incidents, c.excuse) || c.excuse == "" && incidents != "" {
+			t.Errorf("%s: %v with the incidents %q, want %v and %q", name, check.Verdict, incidents, want, c.excuse)
+		}
+	}
+}

@@ -1,0 +1,245 @@
+package final
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/history"
+	"schism/internal/reasons"
+	"schism/workload"
+)
+
+const (
+	// slowProbe is the least time-out of an operation that decides whether a node serves.
+	slowProbe = 5 * time.Second
+	// promptly is how soon a node answers if it gets enough of the machine.
+	promptly = 250 * time.Millisecond
+)
+
+// wholeCluster stands in the place of a node.
+const wholeCluster = ""
+
+// failure is why a node, or the whole cluster, does not serve. Its zero value means that it does.
+type failure struct {
+	node    string
+	why     string
+	unready bool   // it fails the readiness check
+	dead    bool   // it does, or it serves no reads although it owes them
+	doubt   string // why the system may not be the cause
+}
+
+// prober finds out whether the system serves. Its writes come after the last reads, and no later
+// read would show them. So they go to unused keys, and are no part of the history.
+type prober struct {
+	*Reader
+	thorough bool // it asks all nodes, and writes
+	// last is true in the round before a report. That one swaps the used and the unused keys, in case
+	// a key is the cause: a list may be too long, or a client may know only some keys. The history
+	// has none of its operations.
+	last   bool
+	random *rand.Rand
+	err    error // from writing the history
+
+	prompt, late int // the answers of this round that came promptly, and all other outcomes
+	answers      int // of this round, even late ones
+}
+
+func newProber(r *Reader, thorough bool) *prober {
+	return &prober{Reader: r, thorough: thorough, random: workload.Random(0)}
+}
+
+// unheard reports whether a fault has restarted the node, and it has served none of the last reads.
+func (p *prober) unheard(node string) bool { return p.Restarted(node) && !p.served[node] }
+
+func (p *prober) suspects() []string {
+	if p.thorough {
+		return append(p.Observer.Present(), wholeCluster)
+	}
+	return slices.DeleteFunc(p.Observer.Present(), func(node string) bool { return !p.unheard(node) })
+}
+
+// round returns those of the suspects that do not serve.
+func (p *prober) round(ctx context.Context, suspects []string) (failures []failure) {
+	p.prompt, p.late, p.answers = 0, 0, 0
+	for _, node := range suspects {
+		var f failure
+		if node == wholeCluster {
+			f = p.ofCluster(ctx)
+		} else {
+			f = p.ofNode(ctx, node, p.troubled || p.unheard(node))
+		}
+		if f.why != "" {
+			failures = append(failures, f)
+		}
+	}
+	return failures
+}
+
+// at returns the nodes at which clients may ask for something.
+func (p *prober) at(d duty) []string {
+	nodes := map[duty][]string{reads: p.Readers, writes: p.Writers}[d]
+	return slices.DeleteFunc(slices.Clone(nodes), p.Observer.Absent)
+}
+
+// ofCluster asks whether some node serves writes, and some node reads, if any ever did.
+func (p *prober) ofCluster(ctx context.Context) failure {
+	for _, d := range []duty{writes, reads} {
+		of, nodes := p.Service.of(d), p.Service.byRecency(d, p.at(d))
+		if len(of.last) == 0 || len(nodes) == 0 || slices.ContainsFunc(nodes, func(n string) bool { return of.now[n] }) {
+			continue
+		}
+		var f failure
+		var refused reasons.Count
+		if slices.ContainsFunc(nodes, func(node string) bool {
+			why := p.refusal(ctx, node, d)
+			refused.Add(node, "", why)
+			f.doubt += clientDoubt(why, f.doubt)
+			return why == ""
+		}) {
+			continue
+		}
+		if len(nodes) < len(p.serving()) {
+			f.doubt = fmt.Sprintf("clients send %s only to %s, and another node may serve them now", d,
+				strings.Join(p.at(d), ", "))
+		}
+		f.why = fmt.Sprintf("all %s fail (%s), and the last one succeeded at %.3f s", d, refused.ByNode(),
+			of.last[nodes[0]].Seconds())
+		return f
+	}
+	return failure{}
+}
+
+// ofNode asks whether a node does what every node did before the faults. With check, it must also
+// be ready.
+func (p *prober) ofNode(ctx context.Context, node string, check bool) failure {
+	if check {
+		if err := p.ready(ctx, node); err != nil {
+			// A read is the second witness against the readiness check, which may itself be broken.
+			if p.Observer.Layout.Serves(node) && p.refusal(ctx, node, reads) == "" {
+				return failure{}
+			}
+			return failure{node: node, why: "it is not ready: " + err.Error(), unready: true, dead: true}
+		}
+	}
+	astray := p.Observer.Astray(node)
+	if astray == "" && slices.Contains(p.behind, node) && !p.unheard(node) {
+		return failure{} // it is stuck or slow, which its lag shows
+	}
+	for _, d := range []duty{reads, writes} {
+		nodes := p.at(d)
+		owed := slices.Contains(nodes, node) && p.Service.owedByEach(d, nodes) && (p.thorough || d == reads)
+		if !owed || p.Service.of(d).now[node] {
+			continue
+		}
+		why := p.refusal(ctx, node, d)
+		if doubt := clientDoubt(why, ""); why != "" && (p.thorough || doubt == "") {
+			return failure{node: node, dead: d == reads, doubt: doubt,
+				why: fmt.Sprintf("its %s fail (%s), although every node served them before the first fault", d, why)}
+		}
+	}
+	if !p.thorough || astray == "" || slices.Contains(p.at(writes), node) && p.refusal(ctx, node, writes) == "" {
+		return failure{}
+	}
+	return failure{node: node, why: astray}
+}
+
+// clientDoubt returns a doubt if an error may be that of the client, and there is none yet.
+func clientDoubt(why, known string) string {
+	if known == "" && strings.Contains(why, "client program") {
+		return "the client program may be the cause"
+	}
+	return ""
+}
+
+// ready asks once whether a node is as ready as all were when the run began.
+func (p *prober) ready(ctx context.Context, node string) error {
+	patient, cancel := context.WithTimeout(ctx, 2*slowProbe)
+	defer cancel()
+	err := p.Observer.Program.CheckReady(patient, p.Observer.Cluster, node)
+	if err == nil && p.Observer.Polls(node) {
+		_, err = p.Observer.System.Status(patient, p.node(node))
+	}
+	return err
+}
+
+// refusal asks a node for an operation with a new client. It returns "" if the node serves it, and
+// else the reason. A client may learn from refusals where the leader is, so it tries a few times.
+func (p *prober) refusal(ctx context.Context, node string, d duty) (why string) {
+	client := p.Dial(node)
+	defer client.Close()
+	why = "it was not asked"
+	for range len(p.Observer.Nodes) + 1 {
+		op, from, ok := p.operation(d)
+		if workload.Prepare(ctx, client); !ok || ctx.Err() != nil || p.err != nil {
+			break
+		}
+		a, took := p.do(client, node, op, d == reads && !p.last)
+		from.Done(op, a)
+		answered := took < slowProbe && !strings.HasPrefix(a.Error, history.NotSent)
+		if answered {
+			p.answers++
+		}
+		if answered && took < promptly {
+			p.prompt++
+		} else {
+			p.late++
+		}
+		if history.Served(a.Kind, a.Error) {
+			p.Service.of(d).now[node] = true
+			return ""
+		}
+		if why = a.Error; !answered || a.Kind != history.Fail {
+			break
+		}
+	}
+	return why
+}
+
+// operation returns a read or a write, and the generator that must hear of its answer.
+func (p *prober) operation(d duty) (op workload.Op, from workload.Generator, ok bool) {
+	from, keys := p.Generator, p.Keys
+	if (d == writes) != p.last {
+		from, keys = p.Unused, append(p.Unused.Keys(), keys...) // some generators begin without keys
+	}
+	if d == reads {
+		if p.Kind.Look == nil || len(keys) == 0 {
+			return op, from, false
+		}
+		return p.Kind.Look(keys[0]), from, true
+	}
+	const draws = 1000 // enough for any share that made a write in the run
+	for range draws {
+		if next := from.Next(p.random); dutyOf(next.F, next.Value) == writes && !next.Abort {
+			if op, ok = next, true; op.F != history.CAS { // a node may refuse a cas without a write
+				break
+			}
+		}
+	}
+	return op, from, ok
+}
+
+// do sends an operation. Its values are small: the system may have a limit that the workload meets.
+func (p *prober) do(c workload.Client, node string, op workload.Op, record bool) (workload.Answer, time.Duration) {
+	rec := p.Recorder
+	if !record {
+		rec = Unrecorded{}
+	}
+	if op.Model = p.Kind.Model; dutyOf(op.F, op.Value) == reads {
+		op.Size = p.ValueSize
+	}
+	began := time.Now()
+	a, err := workload.Do(rec, c, p.free, node, op, max(p.Timeout, slowProbe))
+	if p.free++; err != nil {
+		p.err = err
+	}
+	return a, time.Since(began)
+}
+
+// Unrecorded is a Recorder that drops all events.
+type Unrecorded struct{}
+
+func (Unrecorded) Record(e history.Event) (history.Event, error) { return e, nil }

@@ -1,0 +1,30 @@
+package observer
+
+import "fmt"
+
+// Astray describes a node that does not follow the leader, although a majority does. It returns ""
+// for all other nodes, and for one that has never named a leader: it may not be made for that.
+func (o *Observer) Astray(node string) string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	fresh := o.fresh()
+	s, answers := fresh[node]
+	if !answers || !s.named || len(o.Layout.DataAt) > 1 { // each group may have a leader of its own
+		return ""
+	}
+	for _, leader := range o.holding {
+		follows := func(n string) bool { return n == leader || fresh[n].status.Leader == leader }
+		if fresh[leader].status.Role.Role != leads || follows(node) || !o.Layout.Majority(o.Nodes, follows) {
+			continue
+		}
+		what := "it follows " + s.status.Leader
+		switch s.status.Leader {
+		case "":
+			what = "it follows no leader"
+		case node:
+			what = "it claims to lead"
+		}
+		return fmt.Sprintf("%s, although a majority follows %s", what, leader)
+	}
+	return ""
+}
