@@ -10,14 +10,10 @@ import (
 
 	"schism/nemesis"
 	"schism/scenario"
-	"schism/workload"
 )
 
 // maxDraws limits how many schedules are drawn until one fits the system. Most of them do.
 const maxDraws = 1000
-
-// maxAvoided limits how many scenarios are drawn until one is not to be avoided.
-const maxAvoided = 30
 
 // groupSize is how many runs in turn use one cluster.
 const groupSize = 4
@@ -25,11 +21,8 @@ const groupSize = 4
 // lessons is what a hunt has learned from its runs. The zero value knows nothing.
 type lessons struct {
 	start   time.Duration // how long the cluster needs to start
-	rate    workload.Rate // the highest one that the system takes; 0: any
 	set     []string      // settings that replace those which the hunt chooses: "workload.keys=20"
 	without []string      // kinds of faults to leave out, unless no others are left
-	// avoid reports whether a scenario has what a known finding needs. It may be nil.
-	avoid func(*scenario.Scenario) bool
 }
 
 // draw returns the scenario of the nth run of a hunt that has learned nothing.
@@ -38,21 +31,15 @@ func (s *space) draw(seed uint64, n int) (*scenario.Scenario, error) {
 }
 
 // drawWith returns the scenario of the nth run of a hunt. It depends on nothing but its arguments.
-// All runs of a group have the same cluster. If nearly all scenarios are to be avoided, it returns
-// one of them.
-func (s *space) drawWith(l lessons, seed uint64, n int) (one *scenario.Scenario, err error) {
+// All runs of a group have the same cluster.
+func (s *space) drawWith(l lessons, seed uint64, n int) (*scenario.Scenario, error) {
 	random := rand.New(rand.NewPCG(seed, uint64(n)))
-	for range maxAvoided {
-		ofGroup := rand.New(rand.NewPCG(seed+1, uint64((n-1)/groupSize)))
-		d := &draft{space: s, lessons: l, random: random, combination: ofGroup.IntN(s.combinations)}
-		if err := d.settle(n, ofGroup); err != nil {
-			return nil, err
-		}
-		if one, err = d.withFaults(d.faultKinds(ofGroup)); err != nil || l.avoid == nil || !l.avoid(one) {
-			break
-		}
+	ofGroup := rand.New(rand.NewPCG(seed+1, uint64((n-1)/groupSize)))
+	d := &draft{space: s, lessons: l, random: random, combination: ofGroup.IntN(s.combinations)}
+	if err := d.settle(n, ofGroup); err != nil {
+		return nil, err
 	}
-	return one, err
+	return d.withFaults(n, d.faultKinds(ofGroup))
 }
 
 // draft is a scenario while it is drawn.
@@ -81,9 +68,6 @@ func (d *draft) settle(n int, ofGroup *rand.Rand) (err error) {
 		}
 		d.try(dim.path + "=" + dim.draw(of, d.calm))
 	}
-	if most := d.lessons.rate; most > 0 && d.calm.Workload.Rate > most {
-		d.choose("workload.rate", most)
-	}
 	for _, setting := range d.lessons.set {
 		d.try(setting)
 	}
@@ -91,23 +75,32 @@ func (d *draft) settle(n int, ofGroup *rand.Rand) (err error) {
 }
 
 // isOpen reports whether the hunt chooses a setting in this run.
-func (d *draft) isOpen(path string) bool {
-	return d.chooses(path) && !(dimension{path: path}).decidedBy(slices.Collect(maps.Keys(d.calm.Choice)))
+func (d *draft) isOpen(path string) bool { return d.chooses(path) && !d.varies(path) }
+
+// varies reports whether a setting has one of the values below vary.
+func (d *draft) varies(setting string) bool {
+	path, _, _ := strings.Cut(setting, "=")
+	return dimension{path: path}.decidedBy(slices.Collect(maps.Keys(d.calm.Choice)))
 }
 
-// try adds settings, if they suit the others.
-func (d *draft) try(settings ...string) (ok bool) {
+// try adds settings, if they suit the others. One that varies stays: without it, the combination
+// would mean another cluster than that of the group.
+func (d *draft) try(settings ...string) {
+	if slices.ContainsFunc(settings, d.varies) {
+		return
+	}
 	next := slices.Concat(d.settings, settings)
-	with, err := d.parse(d.combination, next...)
-	if err == nil {
+	if with, err := d.parse(d.combination, next...); err == nil {
 		d.settings, d.calm = next, with
 	}
-	return err == nil
 }
 
-// choose is try for a setting that the user may have decided.
-func (d *draft) choose(path string, value any) (ok bool) {
-	return d.isOpen(path) && d.try(fmt.Sprintf("%s=%v", path, value))
+// choose is try for a setting that the user or a lesson may have decided.
+func (d *draft) choose(path string, value any) {
+	learned := slices.ContainsFunc(d.lessons.set, func(s string) bool { return strings.HasPrefix(s, path+"=") })
+	if d.isOpen(path) && !learned {
+		d.try(fmt.Sprintf("%s=%v", path, value))
+	}
 }
 
 // faultKinds returns the kinds of faults that the run can have.
@@ -127,14 +120,41 @@ func (d *draft) faultKinds(ofGroup *rand.Rand) []nemesis.Kind {
 }
 
 // withFaults returns the scenario with a random schedule.
-func (d *draft) withFaults(kinds []nemesis.Kind) (one *scenario.Scenario, err error) {
+func (d *draft) withFaults(n int, kinds []nemesis.Kind) (one *scenario.Scenario, err error) {
+	if one := d.withTheme(n, kinds); one != nil {
+		return one, nil
+	}
 	for range maxDraws {
-		schedule := "nemesis=" + d.schedule(d.random, d.calm, kinds)
-		if one, err = d.parse(d.combination, append(slices.Clip(d.settings), schedule)...); err == nil {
+		if one, err = d.with(d.schedule(kinds)); err == nil {
 			return one, nil
 		}
 	}
 	return nil, fmt.Errorf("no random schedule suits the system; the last one: %w", err)
+}
+
+// with returns the scenario with a schedule. The system must recover from it, if the run can prove
+// that it has not.
+func (d *draft) with(schedule string) (*scenario.Scenario, error) {
+	settings := append(slices.Clip(d.settings), "nemesis="+schedule)
+	const recovery = "recovery"
+	excused := slices.ContainsFunc(nemesis.KindNames(), func(kind string) bool {
+		return excuses(kind) && strings.Contains(schedule, "{"+kind+":")
+	})
+	if !excused && d.writesEverywhere() && !d.varies("checks") && !slices.Contains(d.calm.Checks, recovery) {
+		settings = append(settings, fmt.Sprintf("checks=[%s, %s]", strings.Join(d.calm.Checks, ", "), recovery))
+	}
+	return d.parse(d.combination, settings...)
+}
+
+// excuses reports whether a correct system may need an operator after a kind of fault.
+func excuses(kind string) bool {
+	return slices.Contains([]string{"full-disk", "broken-disk", "wall-clock"}, kind)
+}
+
+// writesEverywhere reports whether clients write at each node that may come to lead.
+func (d *draft) writesEverywhere() bool {
+	w, serving := d.calm.Workload, len(d.calm.Layout().Serving(d.calm.Nodes()))
+	return w.Mix != scenario.Mix{Read: w.Mix.Read} && len(d.calm.Writers()) == serving && w.Clients >= serving
 }
 
 func pick[T any](random *rand.Rand, from []T) T { return from[random.IntN(len(from))] }

@@ -39,10 +39,14 @@ const (
 	outage    = 20      // longer than the time-outs of clients, too
 )
 
+func (w *writer) newEpisode(victims nemesis.Selector) *episode {
+	w.episodes++
+	return &episode{writer: w, victims: victims, letter: 'a' + rune((w.episodes-1)%26)}
+}
+
 // episode writes one episode, as a single step.
 func (w *writer) episode() string {
-	e := &episode{writer: w, victims: w.selector(), letter: 'a' + rune(w.episodes)}
-	w.episodes++
+	e := w.newEpisode(w.selector())
 	if w.elects && !w.base.Flat && w.chance(13) {
 		if step, ok := e.succession(); ok {
 			return step
@@ -124,7 +128,7 @@ func (e *episode) succession() (step string, ok bool) {
 	}
 	outer := e.fault(first, nemesis.Leader)
 	name := e.name()
-	return during(outer, "{until: leader changed, within: 30s}",
+	return during(outer, fmt.Sprintf("{until: leader changed, within: %v}", e.patience()),
 		e.wait(pick(e.random, []float64{unnoticed / 2, unnoticed / 2, unnoticed})),
 		e.second(e.fault(second, nemesis.Leader), name)), true
 }
@@ -156,6 +160,9 @@ func (e *episode) lasting(fault string) string {
 	beats := pick(e.random, []float64{unnoticed, 1, 1, failover})
 	if e.chance(3) {
 		beats = min(outage, max(2*failover, float64(enoughTime/e.beat)))
+	}
+	if slowest := e.calm.Timeouts.Slowest; 0 < slowest && slowest <= enoughTime && e.chance(20) {
+		beats = pick(e.random, []float64{0.9, 1.2}) * float64(slowest) / float64(e.beat)
 	}
 	return "{" + fault + ", for: " + e.spend(beats) + "}"
 }

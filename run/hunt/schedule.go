@@ -21,7 +21,7 @@ const (
 
 // writer writes the faults of one run as YAML.
 type writer struct {
-	*space
+	*draft
 	random *rand.Rand
 	elects bool           // the others choose a new leader if one fails
 	kinds  []nemesis.Kind // those that this run has
@@ -31,19 +31,25 @@ type writer struct {
 	drift    float64       // of clocks, which the system tolerates
 	episodes int           // so far
 	length   time.Duration // of the sequence so far
+	round    int           // how often the hunt has been through all themes
+}
+
+func (d *draft) writer(kinds []nemesis.Kind) *writer {
+	w := &writer{draft: d, random: d.random, kinds: kinds, drift: drift(d.calm)}
+	w.beat = pick(w.random, []time.Duration{300 * time.Millisecond, time.Second, 2 * time.Second})
+	if election := d.calm.ElectionTimeout(); election > 0 {
+		w.beat = max(min(election, 5*time.Second), d.calm.Timeouts.Election, 150*time.Millisecond)
+		w.elects = d.leads && len(d.calm.Nodes()) >= fewestNodes
+	}
+	return w
 }
 
 // schedule writes a random sequence of episodes for a scenario. Sometimes a second sequence runs
 // beside it, so that faults also overlap in ways that no episode has.
-func (s *space) schedule(random *rand.Rand, of *scenario.Scenario, kinds []nemesis.Kind) string {
-	w := &writer{space: s, random: random, drift: drift(of)}
-	w.beat = pick(random, []time.Duration{300 * time.Millisecond, time.Second, 2 * time.Second})
-	if system, ok := of.Cluster.Options.(systems.Elector); ok {
-		w.beat = min(max(system.LeastElectionTimeout(), 150*time.Millisecond), 5*time.Second)
-		w.elects = s.leads && len(of.Nodes()) >= fewestNodes
-	}
+func (d *draft) schedule(kinds []nemesis.Kind) string {
+	w := d.writer(kinds)
 	for _, crash := range []string{"power-loss", "kill"} {
-		if slices.ContainsFunc(kinds, func(k nemesis.Kind) bool { return k.Name == crash }) && w.chance(w.crashShare()) {
+		if w.has(crash) && w.chance(w.crashShare()) {
 			return "[" + w.crashes(crash) + "]"
 		}
 	}
@@ -52,17 +58,18 @@ func (s *space) schedule(random *rand.Rand, of *scenario.Scenario, kinds []nemes
 	if len(w.kinds) == 0 {
 		w.kinds = kinds
 	}
-	if !s.base.Flat && w.chance(6) {
+	if !d.base.Flat && w.chance(6) {
 		return "[" + w.sequence() + ", " + w.sequence() + "]"
 	}
 	return "[" + w.sequence() + "]"
 }
 
-// sequence writes episodes, with time between them in which the cluster recovers. Sometimes it is
-// the same episode again and again, because a race needs many attempts.
-func (w *writer) sequence() string {
+func (w *writer) sequence() string { return w.inOrder(w.episodeSteps()) }
+
+// episodeSteps writes episodes, with time between them in which the cluster recovers. Sometimes it
+// is the same episode again and again, because a race needs many attempts.
+func (w *writer) episodeSteps() (steps []string) {
 	w.length = 0
-	var steps []string
 	again, seed := w.chance(10), w.random.Uint64()
 	for i := 0; i < mostEpisodes && w.length < enoughTime; i++ {
 		if again {
@@ -70,7 +77,7 @@ func (w *writer) sequence() string {
 		}
 		steps = append(steps, w.episode(), w.recovery(1))
 	}
-	return w.inOrder(steps)
+	return steps
 }
 
 // crashShare is the percentage of runs that have only crashes of one kind. A slow system has few
@@ -93,15 +100,33 @@ func (w *writer) crashes(kind string) string {
 	return w.inOrder(steps)
 }
 
-// recovery writes the steps that wait for a leader, and then let the clients work.
+// recovery writes the steps that wait for a leader, and then let the clients work. If no write
+// succeeds any more, the run ends here: the next fault could restart the node that is stuck.
 func (w *writer) recovery(beats float64) string {
+	var steps []string
 	if w.leads {
-		return "{until: leader, within: 30s}, " + w.wait(beats)
+		steps = []string{fmt.Sprintf("{until: leader, within: %v}", w.patience())}
 	}
-	return w.wait(beats)
+	return strings.Join(slices.Concat(steps, []string{w.wait(beats)}, w.untilWritten()), ", ")
 }
 
+// untilWritten returns the step that waits for a write, if the clients would send one.
+func (w *writer) untilWritten() []string {
+	if !w.writesEverywhere() {
+		return nil
+	}
+	return []string{fmt.Sprintf("{until: written, within: %v}", w.patience()+w.calm.Workload.Timeout)}
+}
+
+// patience is how long a step waits for the system.
+func (w *writer) patience() time.Duration {
+	return max(30*time.Second, 10*w.beat, 2*w.lessons.start, w.calm.Timeouts.Slowest).Round(time.Second)
+}
+
+// inOrder writes a sequence. It begins when the system has served a write: that shows what it owes
+// later, and without a command for the leader the clients start before the first election.
 func (w *writer) inOrder(steps []string) string {
+	steps = append(w.untilWritten(), steps...)
 	return fmt.Sprintf("{at: %v, sequence: [%s]}", w.beat, strings.Join(steps, ", "))
 }
 

@@ -45,7 +45,7 @@ type space struct {
 
 // fresh are the settings of a run before the hunt chooses any: nothing of what the file orders and
 // expects of a run stays.
-var fresh = []string{"nemesis=[]", "require={}", "expect={verdict: valid}", "workload.duration=10m",
+var fresh = []string{"nemesis=[]", "require={}", "expect={verdict: valid}", "workload.duration=24h",
 	"workload.stop=after-faults"}
 
 // onRequest are faults that most correct systems do not promise to survive. Corrupt passes the

@@ -176,7 +176,7 @@ func TestDraw_Succession(t *testing.T) {
 	}
 	count := func(in *regexp.Regexp) (runs int) {
 		for n := range uint64(200) {
-			if in.MatchString(s.schedule(rand.New(rand.NewPCG(1, n)), calm, s.kinds)) {
+			if in.MatchString((&draft{space: s, random: rand.New(rand.NewPCG(1, n)), calm: calm}).schedule(s.kinds)) {
 				runs++
 			}
 		}
@@ -208,20 +208,14 @@ func TestSurvey_CorruptOnRequest(t *testing.T) {
 // A hunt leaves out what it has learned to avoid, and keeps to the load that the system takes.
 func TestDraw_Lessons(t *testing.T) {
 	s := surveyed(t, store)
-	has := func(kind string) func(*scenario.Scenario) bool {
-		return func(one *scenario.Scenario) (found bool) {
-			one.Nemesis.Each(func(step *nemesis.Step) { found = found || step.Fault != nil && step.Fault.Kind() == kind })
-			return found
-		}
-	}
-	l := lessons{rate: 40, set: []string{"workload.timeout=9s"}, without: []string{"kill"}, avoid: has("partition")}
-	for n := range 12 {
+	l := lessons{set: []string{"workload.rate=40/s"}, without: []string{"kill"}}
+	for n := range 2 * groupSize {
 		one, err := s.drawWith(l, 1, n)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if w := one.Workload; has("kill")(one) || has("partition")(one) || w.Rate != 40 || w.Timeout.Seconds() < 9 {
-			t.Errorf("run %d has %v and %+v", n, one.Nemesis, w)
+		if slices.Contains(faults(one), "kill") || one.Workload.Rate != 40 {
+			t.Errorf("run %d has %v at %v", n, faults(one), one.Workload.Rate)
 		}
 	}
 }

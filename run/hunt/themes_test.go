@@ -1,0 +1,152 @@
+package hunt
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/checker"
+	"schism/history"
+	"schism/nemesis"
+	"schism/run"
+	"schism/run/internal/memory"
+	"schism/scenario"
+)
+
+// The first run with each theme.
+const (
+	largeValuesRun = groupSize * (iota + 1)
+	maintenanceRun
+	eachLeadsRun
+	pausedLeaderRun
+	longOutageRun
+	manyWritesRun
+)
+
+// drawnInMemory returns the nth run of a hunt on a store in memory, which has only get and put.
+func drawnInMemory(t *testing.T, n int, system, defects string) *scenario.Scenario {
+	t.Helper()
+	s := surveyed(t, fmt.Sprintf(`
+name: store
+cluster: {system: %s, nodes: 3, options: {defects: [%s]}}
+workload: {name: register, mix: {read: 1, write: 1}, clients: 6, rate: 20/s, timeout: 1s}
+`, system, defects))
+	s.ofDisks = nil
+	s.kinds = slices.DeleteFunc(s.kinds, func(k nemesis.Kind) bool {
+		return !slices.Contains([]string{"kill", "partition", "pause", "rolling-restart"}, k.Name)
+	})
+	one, err := s.draw(1, n)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return one
+}
+
+func runInMemory(t *testing.T, s *scenario.Scenario) (r *checker.Result, h *history.History) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		o := run.Options{Runtime: "process", Start: memory.Start, Binary: "unused", Out: filepath.Join(t.TempDir(), "run")}
+		outcome, err := run.Run(t.Context(), s, o)
+		if err == nil {
+			r = outcome.Result
+			h, err = history.Load(outcome.Dir.History())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	})
+	return r, h
+}
+
+// A correct store passes each theme, even if it does not say who leads and only the leader serves.
+func TestThemes_Valid(t *testing.T) {
+	for n, mark := range map[int]string{
+		largeValuesRun: "nodes of b1", maintenanceRun: "rolling-restart", eachLeadsRun: "every-key",
+		pausedLeaderRun: "background", longOutageRun: "for: 3",
+	} {
+		s := drawnInMemory(t, n, "plain-memory", "leader-only")
+		if text, err := s.Encode(); err != nil || !strings.Contains(string(text), mark) {
+			t.Fatalf("run %d lacks %q: %v\n%s", n, mark, err, text)
+		}
+		if r, _ := runInMemory(t, s); r.Verdict != checker.Valid {
+			t.Errorf("run %d is %v: %q\n%v", n, r.Verdict, r.Why, s.Nemesis)
+		}
+	}
+}
+
+// Each node answers a read of the first key that was written once.
+func TestThemes_EachLeads(t *testing.T) {
+	_, h := runInMemory(t, drawnInMemory(t, eachLeadsRun, "plain-memory", "leader-only"))
+	readers := make(map[string]bool)
+	for _, op := range h.Operations {
+		if op.F == history.Read && op.Key == "once1" && op.Outcome == history.OK {
+			readers[op.Node] = true
+		}
+	}
+	if len(readers) != 3 {
+		t.Errorf("only %v served the key", readers)
+	}
+}
+
+// The themes find what they are for, and every run sees a store that refuses writes for good.
+func TestThemes_Find(t *testing.T) {
+	for _, c := range []struct {
+		n                      int
+		system, defects, found string
+	}{
+		{eachLeadsRun, "plain-memory", "leader-only, deposed-skips", checker.StaleRead},
+		{pausedLeaderRun, "memory", "stale-reads", checker.StaleRead},
+		{1, "plain-memory", "wedged", checker.NoRecovery},
+	} {
+		r, _ := runInMemory(t, drawnInMemory(t, c.n, c.system, c.defects))
+		if !slices.Contains(r.Found(), c.found) {
+			t.Errorf("run %d with %s is %v with %v: %q", c.n, c.defects, r.Verdict, r.Found(), r.Why)
+		}
+	}
+}
+
+// Faults last about as long as the time-outs that a scenario names, and clients outwait them.
+func TestDraw_Timeouts(t *testing.T) {
+	s := surveyed(t, "name: store\nworkload: {timeout: 1s}\ntimeouts: {election: 8s, slowest: 50s}")
+	longest := func(n int) (span, timeout time.Duration) {
+		one, err := s.draw(1, n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		one.Nemesis.Each(func(step *nemesis.Step) {
+			if step.Fault != nil {
+				span = max(span, step.For)
+			}
+		})
+		if at := one.Nemesis[0].At; at != 8*time.Second {
+			t.Errorf("run %d begins its faults at %v, want one election time-out", n, at)
+		}
+		return span, one.Workload.Timeout
+	}
+	if span, timeout := longest(longOutageRun); span <= 50*time.Second || timeout <= span {
+		t.Errorf("the outage lasts %v, and clients wait %v", span, timeout)
+	}
+	if span, _ := longest(longOutageRun + groupSize*len(themes)); span > 50*time.Second {
+		t.Errorf("the next round has an outage of %v too, although the time-out is slow", span)
+	}
+}
+
+// The bundled store can have large values, many keys, and a transfer that fails.
+func TestDraw_Themes(t *testing.T) {
+	s := surveyed(t, store)
+	for n, mark := range map[int]string{
+		largeValuesRun: "largest-value", maintenanceRun: "transfer: nodes of", manyWritesRun: "load: 2",
+	} {
+		one, err := s.draw(1, n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if text, err := one.Encode(); err != nil || !strings.Contains(string(text), mark) {
+			t.Errorf("run %d lacks %q: %v\n%s", n, mark, err, text)
+		}
+	}
+}
