@@ -120,6 +120,7 @@ func (r *run) open(ctx context.Context) (err error) {
 	if stop(); err != nil {
 		return err
 	}
+	r.runtime = r.s.Fit(r.runtime)
 	if err := enoughFiles(r.runtime, r.s.Cluster.Nodes, r.s.Connections()); err != nil {
 		return err
 	}
