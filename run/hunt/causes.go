@@ -144,7 +144,7 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 func (f *Finding) explains(anomaly string, has []string) bool {
 	switch {
 	case f.Stage > shrinkingFaults:
-		return slices.Contains(f.Shows, anomaly) && subset(f.Needs, has)
+		return slices.Contains(slices.Concat(f.Shows, f.Aliases), anomaly) && subset(f.Needs, has)
 	case f.Examined: // it did not come back
 		return anomaly == f.Anomalies[0]
 	}
@@ -246,7 +246,7 @@ func (h *hunt) reassign() {
 func (h *hunt) merge(f, known *Finding) {
 	h.o.Say("%s has the same cause as %s", f.Name, known.Name)
 	known.Runs = union(known.Runs, f.Runs)
-	known.Shows = union(known.Shows, f.Anomalies[:1])
+	known.Aliases = union(union(known.Aliases, f.Anomalies[:1]), f.Aliases)
 	for _, name := range f.Anomalies {
 		known.add(name, cmp.Or(f.Others[name], f.Message))
 	}

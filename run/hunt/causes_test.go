@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -36,13 +37,14 @@ func on(anomaly string, kinds ...string) bug {
 	}
 }
 
-// One cause has two anomalies and two kinds of faults. Another cause has one of these anomalies too,
-// and a third one is ignored. The hunt searches for half of the time, and avoids what it knows.
+// One cause has two kinds of faults, and two anomalies, one of which depends on the workload. Another
+// cause has one of these anomalies too, and a third one is ignored. The hunt searches for half of the
+// time, and avoids what it knows.
 func TestHunt_SeveralCauses(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {
-		system := lasting(time.Second, buggy(on("split-brain", "partition", "pause"),
-			on("stale-read", "partition", "pause"), on("split-brain", "kill"), on("crashed-node", "kill")))
+		system := lasting(time.Second, buggy(on("stale-read", "partition", "pause"),
+			on("split-brain", "partition", "pause"), on("split-brain", "kill"), on("crashed-node", "kill")))
 		searches, repetitions := 0, 0
 		h := &hunt{space: in, o: options(t, 1)}
 		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
@@ -83,6 +85,42 @@ func TestHunt_SeveralCauses(t *testing.T) {
 			t.Errorf("%d of 30 later runs have what a finding needs, want some, but not most", cuts)
 		}
 	})
+}
+
+// A scenario of a known finding may show a new anomaly only because of the workload that it gets.
+func TestUnderOtherName(t *testing.T) {
+	const text = "name: s\nworkload: {%s, duration: 9s}\nnemesis: [{at: 1s, sequence: [{kill: one, for: 1s}]}]"
+	now, err := compact(fmt.Appendf(nil, text, "name: list-append, aborts: 10%"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		shows  func(s *scenario.Scenario) bool
+		merged bool
+	}{
+		"the same cause":    {func(s *scenario.Scenario) bool { return len(s.Nemesis) > 0 }, true},
+		"needs a setting":   {func(s *scenario.Scenario) bool { return len(s.Nemesis) > 0 && s.Workload.Aborts > 0 }, false},
+		"needs no fault":    {func(*scenario.Scenario) bool { return true }, false},
+		"needs other fault": {func(*scenario.Scenario) bool { return false }, false},
+	} {
+		known := &Finding{Name: "known", Anomalies: []string{"stale-read"}, Stage: counting, Share: 1,
+			Needs: []string{"kill"}}
+		f := &Finding{Name: "new", Anomalies: []string{"G1a"}}
+		h := &hunt{space: &space{}, o: options(t, 2), state: &State{Findings: []*Finding{known, f}}}
+		h.play = func(_ context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+			if s.Workload.Name != "list-append" || !c.shows(s) {
+				return &checker.Result{Verdict: checker.Valid}, nil
+			}
+			return &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "G1a"}}},
+				os.MkdirAll(dir, 0o755)
+		}
+		if err := os.WriteFile(h.file(known), fmt.Appendf(nil, text, "name: register"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if merged, err := h.underOtherName(t.Context(), f, now); err != nil || merged != c.merged {
+			t.Errorf("%s: merged is %v, with the error %v", name, merged, err)
+		}
+	}
 }
 
 // An anomaly that does not come back is one finding, however often the search meets it.

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
 	"schism/checker"
 	"schism/history"
 	"schism/scenario"
@@ -80,72 +78,38 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 	return h.control(ctx, f, now)
 }
 
-// underOtherName merges a finding into a known one whose scenario shows the new anomaly if it gets
-// the new workload. A stale read of a register is a cycle among transactions, for example.
-func (h *hunt) underOtherName(ctx context.Context, f *Finding, now *small) (bool, error) {
-	var others []*Finding
-	h.locked(func() { others = slices.Clone(h.state.Findings) })
-	for _, known := range others {
-		if known.Stage == shrinkingFaults || !subset(known.Needs, h.traits(now)) {
-			continue
-		}
-		smaller, err := h.read(known)
-		if err != nil || len(smaller.s.Nemesis) == 0 && smaller.s.Workload.Name == now.s.Workload.Name {
-			continue // nothing would set the two scenarios apart
-		}
-		moved, err := withWorkload(smaller, now)
-		if err != nil {
-			continue
-		}
-		t, err := h.repeat(ctx, f, moved, "with the faults of "+known.Name, func(t tally) int {
-			return t.missing(1, tries(known.Share))
-		})
-		if err != nil {
-			return false, err
-		}
-		if t.found > 0 {
-			h.update(func() { h.merge(f, known) })
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-// withWorkload returns a scenario with the workload and the checks of another one, but with its own
-// length.
-func withWorkload(s, other *small) (*scenario.Scenario, error) {
-	to, from := s.doc(), other.doc()
-	for _, name := range []string{"workload", "checks", "limits"} {
-		if drop(to, name); field(from, name) != nil {
-			to.Content = append(to.Content, scalar(name), field(from, name))
-		}
-	}
-	put(to, "workload", "duration", s.s.Workload.Duration.String())
-	drop(field(to, "workload"), "stop")
-	if stop := s.s.Workload.Stop; stop != "" {
-		put(to, "workload", "stop", string(stop))
-	}
-	text, err := yaml.Marshal(to)
-	if err != nil {
-		return nil, err
-	}
-	return scenario.Parse("", text)
-}
-
-// comeBack repeats the first scenario of a finding, to see how often the anomaly comes back.
+// comeBack repeats the first scenario of a finding, to see how often the anomaly comes back. It
+// tries the last episode alone first: that is often enough, and its runs are short.
 func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
+	for c := range apply(now, onlyLast) {
+		h.locked(func() { h.fit(c.s) })
+		t, err := h.repeat(ctx, f, c.s, c.What, func(t tally) int { return t.missing(confirm, confirm+1) })
+		if err != nil {
+			return err
+		}
+		if t.found >= confirm {
+			if now, err = brief(c.s); err != nil {
+				return err
+			}
+			return h.cameBack(f, now, t)
+		}
+	}
 	t, err := h.repeat(ctx, f, now.s, "whether it comes back", func(t tally) int {
 		return min(confirm-t.found, lastCheck-t.runs)
 	})
 	if err != nil {
 		return err
 	}
+	return h.cameBack(f, now, t)
+}
+
+func (h *hunt) cameBack(f *Finding, s *small, t tally) error {
 	if t.found == 0 {
 		h.o.Say("%s does not come back: %d more runs of its scenario did not find it", f.Name, t.runs)
 	} else {
 		h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
 	}
-	return h.adopt(f, now, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
+	return h.adopt(f, s, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
 }
 
 // count measures the smallest scenario anew. The runs that made it the smallest one were lucky.
@@ -176,12 +140,9 @@ func (h *hunt) adopt(f *Finding, s *small, t tally, also func()) (err error) {
 			return
 		}
 		f.Failed, f.Of, f.Message = next.Failed, next.Of, next.Message
-		if f.Stage == shrinkingFaults { // the faults that are gone may have had anomalies of their own
-			f.Shows = nil
-		}
-		f.Shows = union(f.Shows, slices.Concat(f.Anomalies[:1], t.shows))
+		f.Shows = union(f.Anomalies[:1:1], t.shows) // what is gone may have had anomalies of its own
 		for _, name := range t.shows {
-			if f.Stage > shrinkingFaults {
+			if f.Stage == counting {
 				f.add(name, t.messages[name])
 			}
 		}

@@ -17,9 +17,8 @@ import (
 // last, halves of the episodes, and then single faults. A scenario ends where its anomaly showed, so
 // the last episode is the most likely cause.
 func fewerFaults(s *scenario.Scenario, doc *yaml.Node) []edit {
-	edits, all := withoutAll(s, doc), episodes(doc)
-	if n := len(all); n > 1 {
-		edits = append(edits, without(doc, slices.Concat(all[:n-1]...)))
+	edits, all := append(withoutAll(s, doc), onlyLast(s, doc)...), episodes(doc)
+	if len(all) > 1 {
 		for _, some := range halves(all)[1:] {
 			edits = append(edits, without(doc, slices.Concat(some...)))
 		}
@@ -32,6 +31,15 @@ func fewerFaults(s *scenario.Scenario, doc *yaml.Node) []edit {
 		}
 	}
 	return edits
+}
+
+// onlyLast removes all episodes but the last.
+func onlyLast(_ *scenario.Scenario, doc *yaml.Node) []edit {
+	all := episodes(doc)
+	if len(all) < 2 {
+		return nil
+	}
+	return []edit{without(doc, slices.Concat(all[:len(all)-1]...))}
 }
 
 // halves returns a list, its halves, their halves, and so on, down to the single elements.

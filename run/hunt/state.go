@@ -67,9 +67,10 @@ type Finding struct {
 	Failed int `json:"failed"`
 	Of     int `json:"of"`
 	// Needs are the kinds of faults and the settings that its scenario is known to need. Shows are the
-	// anomalies that they cause.
-	Needs []string `json:"needs,omitempty"`
-	Shows []string `json:"shows,omitempty"`
+	// anomalies of that scenario, and Aliases those of the findings that were merged into this one.
+	Needs   []string `json:"needs,omitempty"`
+	Shows   []string `json:"shows,omitempty"`
+	Aliases []string `json:"aliases,omitempty"`
 	// Control is the change after which the scenario is valid; empty: none is known.
 	Control string `json:"control,omitempty"`
 	// Rejected are the changes that were tried in vain in this stage.
