@@ -28,6 +28,9 @@ var imports = []struct {
 	{"schism/internal/waiting", []string{}},
 	{"schism/internal/netns", []string{"schism/cluster", "schism/cluster/disk", "schism/docker/mesh",
 		"schism/docker/netagent"}},
+	{"schism/internal/trial", []string{"schism/history", "schism/workload"}},
+	{"schism/internal/inline", []string{"schism/clients", "schism/cluster", "schism/cluster/templates",
+		"schism/configs/strictyaml", "schism/history", "schism/internal/trial", "schism/workload"}},
 	{"schism/history/...", []string{"schism/history"}},
 	{"schism/configs/...", []string{}},
 	{"schism/cluster", []string{}},
@@ -53,16 +56,16 @@ var imports = []struct {
 	// Neither a client nor a system under test sees scenarios, runs or checks.
 	{"schism/clients/...", []string{
 		"schism/clients/...", "schism/cluster", "schism/cluster/templates", "schism/cluster/watchdog",
-		"schism/configs/strictyaml", "schism/history", "schism/workload",
+		"schism/configs/strictyaml", "schism/history", "schism/internal/trial", "schism/workload",
 	}},
 	{"schism/systems/...", []string{
 		"schism/systems", "schism/systems/commands", "schism/clients/...", "schism/cluster", "schism/cluster/templates",
-		"schism/configs/strictyaml",
+		"schism/configs/strictyaml", "schism/internal/inline",
 		"schism/history", "schism/nemesis",
 	}},
 	{"schism/scenario", []string{
 		"schism/systems/...", "schism/clients/...", "schism/checker/...", "schism/cluster/...", "schism/configs/strictyaml",
-		"schism/docker", "schism/kubernetes/...",
+		"schism/docker", "schism/internal/inline", "schism/kubernetes/...",
 		"schism/history", "schism/history/importers", "schism/nemesis", "schism/workload",
 	}},
 	{"schism/run/runtest", []string{"schism/cluster/clustertest", "schism/docker", "schism/internal/testenv"}},
@@ -71,7 +74,7 @@ var imports = []struct {
 		"schism/scenario", "schism/systems", "schism/workload",
 	}},
 	{"schism/run/internal/...", []string{ // the parts of a run see no scenario
-		"schism/configs/strictyaml", "schism/internal/logline",
+		"schism/configs/strictyaml", "schism/internal/logline", "schism/internal/trial",
 		"schism/run/internal/...", "schism/checker/nodes", "schism/clock", "schism/cluster", "schism/history",
 		"schism/systems", "schism/workload",
 	}},
@@ -97,7 +100,7 @@ var imports = []struct {
 	// Only cmd links the tester and the target.
 	{"schism/cmd/...", []string{
 		"schism/run/...", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/history",
-		"schism/clients/exec", "schism/cluster", "schism/workload", // to check a client program
+		"schism/clients/exec", "schism/cluster", "schism/internal/inline", "schism/workload", // to check a client
 		"schism/history/importers",
 		"schism/docker", "schism/systems/compose", // to ask images and compose files for their ports
 		"schism/docker/netagent", "schism/internal/netns", "schism/kubernetes/...", "schism/targetnode",

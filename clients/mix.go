@@ -19,3 +19,14 @@ func (o Operations) Mix(kind workload.Kind) map[string]int {
 	}
 	return mix
 }
+
+// Only returns the operations of a driver that has these, for each workload that can do with them.
+func Only(names []string) Operations {
+	all := make(Operations)
+	for _, kind := range workload.Kinds() {
+		if mix := (Operations{kind.Model: names}).Mix(kind); mix != nil {
+			all[kind.Model] = slices.Sorted(maps.Keys(mix))
+		}
+	}
+	return all
+}

@@ -16,6 +16,7 @@ import (
 	"schism/clients/mysql"
 	"schism/cluster"
 	"schism/configs/strictyaml"
+	"schism/internal/inline"
 	"schism/workload"
 )
 
@@ -59,7 +60,7 @@ func driverNames() []string {
 	return names
 }
 
-// ClientSpec is how clients talk to the system: through a driver, or through a program.
+// ClientSpec is how clients talk to the system: through a driver, a program, or its own requests.
 type ClientSpec struct {
 	Driver  string         // a name of Drivers; empty: that of the system
 	Options clients.Driver // its settings; an *exec.Driver for a program
@@ -77,6 +78,11 @@ func (c *ClientSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 		c.decodeProgram(n, fields, d)
 		return
 	}
+	if hasRequests(fields) {
+		c.Options = new(inline.Driver)
+		d.Value(n, c.Options)
+		return
+	}
 	for _, f := range fields {
 		switch f.Key.Value {
 		case "driver":
@@ -88,7 +94,7 @@ func (c *ClientSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 		case "dir", "env", "image", "spares", "operations":
 			d.Fail(f.Key, "exec: python3 client.py", "%s is for a client program, and there is none", f.Key.Value)
 		default:
-			d.Unknown(f.Key, "field", []string{"driver", "options", "exec", "image", "dir", "env", "port"})
+			d.Unknown(f.Key, "field", []string{"driver", "options", "exec", "image", "dir", "env", "port", "read", "write"})
 		}
 	}
 }
@@ -106,17 +112,29 @@ func (c *ClientSpec) decodeProgram(n *yaml.Node, fields []strictyaml.Field, d *s
 	c.Options = program
 }
 
+// namedPort returns the field with the port of a client that is no driver: a program, or requests.
+// It is nil for a driver.
+func (c *ClientSpec) namedPort() *string {
+	switch client := c.Options.(type) {
+	case *exec.Driver:
+		return &client.Port
+	case *inline.Driver:
+		return &client.Port
+	}
+	return nil
+}
+
 // chooseDriver finds the driver, and reads its options.
 func (c *ClientSpec) chooseDriver(system string, d *strictyaml.Document) {
-	if _, program := c.Options.(*exec.Driver); program {
+	if c.namedPort() != nil {
 		return
 	}
 	if c.Driver == "" {
 		c.Driver = system
 	}
 	if c.Driver == "" {
-		d.Errorf("write client: {driver: NAME}; known: "+strings.Join(driverNames(), ", "), []any{c},
-			"schism does not know how clients talk to this program")
+		d.Errorf("write client: {driver: NAME}; known: "+strings.Join(driverNames(), ", ")+
+			"; or describe its requests: docs/clients.md", []any{c}, "schism does not know how clients talk to this program")
 		return
 	}
 	all := Drivers()
@@ -152,8 +170,8 @@ func (c ClientSpec) IsZero() bool { return c.usual || c.Options == nil }
 
 // MarshalYAML writes what DecodeYAML reads.
 func (c ClientSpec) MarshalYAML() (any, error) {
-	if program, ok := c.Options.(*exec.Driver); ok {
-		return program, nil
+	if c.namedPort() != nil {
+		return c.Options, nil
 	}
 	return struct {
 		Driver  string         `yaml:"driver"`
@@ -167,9 +185,10 @@ func (c ClientSpec) MarshalYAML() (any, error) {
 func (s *Scenario) clientPort() (number int, at any) {
 	system, _ := s.Cluster.external()
 	_, numbered := system.(composed)
-	if program, ok := s.Client.Options.(*exec.Driver); ok && numbered {
-		number, _ = strconv.Atoi(program.Port) // checkProgram reports an unknown name
-		return number, &program.Port
+	_, requests := s.Client.Options.(*inline.Driver)
+	if port := s.Client.namedPort(); port != nil && (numbered || requests && system != nil) {
+		number, _ = strconv.Atoi(*port) // checkProgram reports an unknown name
+		return number, port
 	}
 	return s.Client.Port, &s.Client.Port
 }
@@ -189,32 +208,36 @@ func (s *Scenario) checkDriver(d *strictyaml.Document) {
 	if driver, can := s.Client.Options.(clients.Checker); can {
 		driver.Check(d)
 	}
+	s.checkRequests(d)
 }
 
-// checkProgram reports a client program without a port, and what programs cannot do.
+// checkProgram reports a client without a port that is no driver, and what it cannot do.
 func (s *Scenario) checkProgram(d *strictyaml.Document) {
-	program, ok := s.Client.Options.(*exec.Driver)
-	if !ok {
+	port, who := s.Client.namedPort(), "requests"
+	if port == nil {
 		return
 	}
-	switch names := s.Cluster.portNames(); {
-	case program.Port == "":
-		d.Errorf("write port: NAME", []any{program, &s.Client},
-			"the ports of the nodes are %s: which one do client programs use?", strings.Join(names, ", "))
-	case !slices.Contains(names, program.Port):
-		d.Errorf(strictyaml.DidYouMean(program.Port, names), []any{&program.Port, program, &s.Client},
-			"the nodes have no port %q", program.Port)
+	if program, ok := s.Client.Options.(*exec.Driver); ok {
+		who = "client programs"
+		program.CheckEnv(s.Nodes(), d)
+		program.CheckSpares(d)
 	}
-	program.CheckEnv(s.Nodes(), d)
-	program.CheckSpares(d)
+	switch names := s.Cluster.portNames(); {
+	case *port == "":
+		d.Errorf("write port: NAME", []any{s.Client.Options, &s.Client},
+			"the ports of the nodes are %s: which one do %s use?", strings.Join(names, ", "), who)
+	case !slices.Contains(names, *port):
+		d.Errorf(strictyaml.DidYouMean(*port, names), []any{port, s.Client.Options, &s.Client},
+			"the nodes have no port %q", *port)
+	}
 	const hint = "write none, or use a driver that has sessions"
 	if s.Workload.Retry == workload.RetrySame {
-		d.Errorf(hint, []any{&s.Workload.Retry, &s.Workload}, "client programs have no sessions, which retry: %s needs",
+		d.Errorf(hint, []any{&s.Workload.Retry, &s.Workload}, "%s have no sessions, which retry: %s needs", who,
 			workload.RetrySame)
 	}
 	for _, a := range s.Asks() {
 		if a.Retry == string(workload.RetrySame) {
-			d.Errorf(hint, []any{&a.Retry, a}, "client programs have no sessions, which retry: %s needs", a.Retry)
+			d.Errorf(hint, []any{&a.Retry, a}, "%s have no sessions, which retry: %s needs", who, a.Retry)
 		}
 	}
 }
@@ -226,6 +249,9 @@ func (s *Scenario) checkClient(d *strictyaml.Document) {
 		return // another check reports it
 	}
 	driver := cmp.Or(s.Client.Driver, "exec") // a client program
+	if _, requests := s.Client.Options.(*inline.Driver); requests {
+		driver = "that the scenario describes"
+	}
 	all := s.Client.Options.Operations()
 	can, ok := all[kind.Model]
 	if !ok {

@@ -9,6 +9,7 @@ import (
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
+	"schism/internal/inline"
 	"schism/kubernetes"
 	"schism/nemesis"
 	"schism/systems"
@@ -31,7 +32,8 @@ type ClusterSpec struct {
 	clientsAt nemesis.Group // the nodes that serve clients; none: all
 	dataAt    dataGroups    // the nodes that hold data; none: all
 
-	selection *selection // until findPods has found the pods
+	questions inline.Questions // the requests in place of commands
+	selection *selection       // until findPods has found the pods
 }
 
 // external is a system that is described elsewhere: in a compose file, or in Kubernetes. Its nodes
@@ -112,15 +114,15 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 	switch {
 	case ofCompose:
 		p := &compose.Project{Layout: c.layout()}
-		d.Value(own, p)
+		c.Options = c.decodeDescribed(own, p, d)
 		d.Place(p, n) // only n knows whether it comes from --set
 		p.File = d.Path(p.File)
-		c.Nodes, c.System, c.Options = len(p.Nodes), p.Name(), commands.Give(p)
+		c.Nodes, c.System = len(p.Nodes), p.Name()
 	case ofPods:
 		p := &pods.Pods{Names: c.Kubernetes.Pods}
-		d.Value(own, p)
+		c.Options = c.decodeDescribed(own, p, d)
 		d.Place(p, n)
-		c.Nodes, c.System, c.Options = len(p.Names), "", commands.Give(p)
+		c.Nodes, c.System = len(p.Names), ""
 		if selector != nil {
 			c.selection = &selection{selector, p}
 		}
@@ -182,8 +184,7 @@ func (c *ClusterSpec) program(own, system *yaml.Node, d *strictyaml.Document) {
 		return
 	}
 	p := program.New(cluster.Names(min(max(c.Nodes, 1), MaxNodes))) // checkSize reports another number
-	d.Value(own, p)
-	c.System, c.Options = "", commands.Give(p)
+	c.System, c.Options = "", c.decodeDescribed(own, p, d)
 }
 
 // Name returns the name of the system for messages.

@@ -36,6 +36,7 @@ func (s *Scenario) complete(d *strictyaml.Document) {
 	s.Client.chooseDriver(s.Cluster.System, d)
 	s.completeClient(d)
 	s.completeWorkload(d)
+	s.completeRequests()
 }
 
 // findTools finds the programs that commands name by a path from the scenario.
@@ -65,24 +66,24 @@ func (c *ClusterSpec) chooseRuntime() {
 }
 
 // completeClient keeps the keys of a driver apart from the data of a database that stays. It gives
-// a client program its port, and an absolute folder, because a run writes the scenario elsewhere.
+// other clients their port, and a program an absolute folder, because a run writes the scenario
+// elsewhere.
 func (s *Scenario) completeClient(d *strictyaml.Document) {
 	if driver, can := s.Client.Options.(clients.Prefixer); can && s.Cluster.Kubernetes.Namespace != "" {
 		driver.UsePrefix()
 	}
-	program, ok := s.Client.Options.(*exec.Driver)
-	if !ok {
-		return
-	}
-	if !filepath.IsAbs(program.Dir) {
+	if program, ok := s.Client.Options.(*exec.Driver); ok && !filepath.IsAbs(program.Dir) {
 		program.Dir = d.Path(program.Dir)
 	}
+	port := s.Client.namedPort()
+	if port == nil || *port != "" {
+		return
+	}
 	switch names := s.Cluster.portNames(); {
-	case program.Port != "":
 	case slices.Contains(names, cluster.ClientPort):
-		program.Port = cluster.ClientPort
+		*port = cluster.ClientPort
 	case len(names) == 1:
-		program.Port = names[0]
+		*port = names[0]
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/inline"
 	"schism/kubernetes"
 	"schism/nemesis"
 	"schism/systems"
@@ -135,6 +136,8 @@ func (g *schemer) own(t reflect.Type) (schema, bool) {
 		}, true
 	case reflect.TypeFor[templates.Command]():
 		return oneOrMore(schema{"type": "string"}), true
+	case reflect.TypeFor[inline.Conditions]():
+		return oneOrMore(schema{"type": []string{"string", "integer", "boolean", "null"}}), true
 	case reflect.TypeFor[clients.TLS]():
 		return g.structure(t), true
 	case reflect.TypeFor[program.Path]():
@@ -184,7 +187,10 @@ func (g *schemer) structure(t reflect.Type) schema {
 	own, _ := reflect.New(t).Interface().(chooser)
 	for i := range t.NumField() {
 		field := t.Field(i)
-		name, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
+		name, options, _ := strings.Cut(field.Tag.Get("yaml"), ",")
+		if options == "inline" {
+			maps.Copy(properties, g.structure(field.Type)["properties"].(schema))
+		}
 		if name == "" || name == "-" {
 			continue
 		}
@@ -204,7 +210,7 @@ func (g *schemer) structure(t reflect.Type) schema {
 	return object(properties)
 }
 
-// client is a ClientSpec: a program, or a driver on which the options depend.
+// client is a ClientSpec: a program, requests, or a driver on which the options depend.
 func (g *schemer) client() schema {
 	program := g.of(reflect.TypeFor[exec.Driver]())
 	program["required"] = []string{"exec"}
@@ -216,7 +222,7 @@ func (g *schemer) client() schema {
 		rules = append(rules, schema{"if": named, "then": schema{"properties": schema{"options": options}}})
 	}
 	s["allOf"] = rules
-	return schema{"anyOf": []schema{s, program}}
+	return schema{"anyOf": []schema{s, program, g.requests()}}
 }
 
 // cluster is a ClusterSpec: its options depend on its system. The settings of a program stand
@@ -234,6 +240,7 @@ func (g *schemer) cluster() schema {
 		"options":    schema{},
 	})
 	maps.Copy(properties, layoutSchema())
+	g.questions(properties)
 	s := object(properties)
 	var rules []schema
 	for _, t := range Systems() {
@@ -253,6 +260,7 @@ func (g *schemer) compose() schema {
 	s := g.structure(reflect.TypeFor[compose.Project]())
 	s["properties"].(schema)["runtime"] = enum(AutoRuntime, "docker")
 	maps.Copy(s["properties"].(schema), layoutSchema())
+	g.questions(s["properties"].(schema))
 	s["required"] = []string{"compose", "nodes"}
 	return s
 }

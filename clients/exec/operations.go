@@ -14,13 +14,7 @@ func (d *Driver) Operations() clients.Operations {
 	if d.Supports == nil {
 		return clients.Of(clients.Models()...)
 	}
-	all := make(clients.Operations)
-	for _, kind := range workload.Kinds() {
-		if mix := (clients.Operations{kind.Model: d.Supports}).Mix(kind); mix != nil {
-			all[kind.Model] = slices.Sorted(maps.Keys(mix))
-		}
-	}
-	return all
+	return clients.Only(d.Supports)
 }
 
 // Choices returns the values of fields, for the schema.

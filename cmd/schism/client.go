@@ -15,6 +15,7 @@ import (
 	"schism/clients/exec"
 	"schism/cluster"
 	"schism/configs/strictyaml"
+	"schism/internal/inline"
 	"schism/internal/waiting"
 	"schism/run"
 	"schism/workload"
@@ -39,7 +40,7 @@ func clientCheckCommand() *cobra.Command {
 		Short: "Send each kind of operation to a client program and check its answers",
 		Long: `Start a client program as a run does, and send it each kind of operation in the mix,
 including the first operations on a new key. Each request and answer is printed, followed by
-any problem with it.
+any problem with it. This also works for a scenario that describes the requests itself.
 
 Given a scenario, schism starts its cluster without faults and removes it afterwards. Or give
 the program's command, and with --addr a node that you started yourself. The check writes a
@@ -84,27 +85,34 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 	return cmd
 }
 
-// checkWithCluster checks the client program of a scenario against its cluster.
+// checkWithCluster checks the client of a scenario against its cluster.
 func checkWithCluster(cmd *cobra.Command, name string, c *exec.Checkup) error {
 	waiting.Next(cmd.Context(), "the scenario to load")
 	s, err := loadScenario(name, "")
 	if err != nil {
 		return err
 	}
-	driver, ok := s.Client.Options.(*exec.Driver)
-	if !ok {
+	var check func([]cluster.Node) error
+	switch driver := s.Client.Options.(type) {
+	case *exec.Driver:
+		c.Driver = driver
+		check = func(nodes []cluster.Node) error { return checkEach(cmd, nodes, c) }
+	case *inline.Driver:
+		check = func(nodes []cluster.Node) error {
+			result, err := driver.Checkup(cmd.Context(), nodes, c.Timeout)
+			fmt.Fprint(cmd.OutOrStdout(), result.Transcript)
+			return report(cmd, c, result.Wrong, err, "")
+		}
+	default:
 		return fmt.Errorf("%s has no client program: schism talks to the system itself", name)
 	}
-	c.Driver = driver
 	c.Workload, _ = workload.Find(s.Workload.Name) // else there would be no scenario
 	c.Workload.Mix = s.Workload.Options().Mix
 	logs, err := os.MkdirTemp("", "schism-check-")
 	if err != nil {
 		return err
 	}
-	err = run.TryOut(cmd.Context(), s, run.Options{Out: logs, Progress: cmd.ErrOrStderr()}, func(n []cluster.Node) error {
-		return checkEach(cmd, n, c)
-	})
+	err = run.TryOut(cmd.Context(), s, run.Options{Out: logs, Progress: cmd.ErrOrStderr()}, check)
 	var judged exitStatus
 	if err == nil || errors.As(err, &judged) {
 		return errors.Join(err, os.RemoveAll(logs))
@@ -153,17 +161,20 @@ func checkAt(cmd *cobra.Command, address string, c *exec.Checkup) error {
 
 // report prints the result of a checkup. absent says why there was no node, if there was none.
 func report(cmd *cobra.Command, c *exec.Checkup, wrong int, err error, absent string) error {
-	out := cmd.OutOrStdout()
+	out, client := cmd.OutOrStdout(), "program"
+	if c.Driver == nil {
+		client = "client"
+	}
 	switch {
 	case err != nil:
 		return err
 	case wrong == 0:
-		fmt.Fprintf(out, "\nAll answers are right. The program is ready for the workload %s.\n", c.Workload.Name)
+		fmt.Fprintf(out, "\nAll answers are right. The %s is ready for the workload %s.\n", client, c.Workload.Name)
 		return nil
 	case absent != "":
 		fmt.Fprintf(out, "\nNot checked to the end: %s.\n", absent)
 	default:
-		fmt.Fprintf(out, "\nThe program is not ready for a run; mistakes found: %d.\n", wrong)
+		fmt.Fprintf(out, "\nThe %s is not ready for a run; mistakes found: %d.\n", client, wrong)
 	}
 	return exitStatus(1)
 }

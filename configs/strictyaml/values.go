@@ -71,12 +71,19 @@ func (d *Document) simple(n *yaml.Node, v reflect.Value) {
 func (d *Document) structure(n *yaml.Node, v reflect.Value) {
 	fields := make(map[string]reflect.Value)
 	var known []string
-	for i := range v.NumField() {
-		if name, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("yaml"), ","); name != "" && name != "-" {
-			fields[name] = v.Field(i)
-			known = append(known, name)
+	var gather func(reflect.Value)
+	gather = func(v reflect.Value) {
+		for i := range v.NumField() {
+			switch name, options, _ := strings.Cut(v.Type().Field(i).Tag.Get("yaml"), ","); {
+			case options == "inline":
+				gather(v.Field(i))
+			case name != "" && name != "-":
+				fields[name] = v.Field(i)
+				known = append(known, name)
+			}
 		}
 	}
+	gather(v)
 	for _, f := range d.Fields(n) {
 		if field, ok := fields[f.Key.Value]; ok {
 			d.value(f.Value, field)

@@ -1,5 +1,5 @@
 // Package commands gives a system that a scenario describes the abilities for which the scenario
-// has commands: to say who leads, what a node holds, and whether the nodes agree.
+// has commands or requests: to say who leads, what a node holds, and whether the nodes agree.
 package commands
 
 import (
@@ -7,15 +7,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
+
+	"gopkg.in/yaml.v3"
 
 	"schism/cluster"
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/inline"
 	"schism/systems"
 )
 
@@ -35,14 +39,18 @@ type Described interface {
 }
 
 // Give returns the system with the abilities for which it has commands.
-func Give(to Described) systems.System {
-	switch set := to.Commands(); {
-	case !set.State.IsZero():
-		return &readable{led{able: able{to}}}
-	case !set.Leader.IsZero():
-		return &led{able: able{to}}
+func Give(to Described) systems.System { return GiveWith(to, inline.Questions{}) }
+
+// GiveWith is Give for a scenario that has requests in place of some commands.
+func GiveWith(to Described, q inline.Questions) systems.System {
+	switch set, a := to.Commands(), (able{to, q}); {
+	case !set.State.IsZero() || q.State != nil:
+		return &readable{led{able: a}}
+	case !set.Leader.IsZero() || q.Leader != nil:
+		return &led{able: a}
+	default:
+		return &a
 	}
-	return &able{to}
 }
 
 // Without returns the system as it was before Give.
@@ -53,12 +61,8 @@ func Without(s systems.System) systems.System {
 	return s
 }
 
-// Check reports commands that are missing, and templates that fail for any of the nodes.
+// Check reports a wrong setup, and templates that fail for any of the nodes.
 func (s Set) Check(system any, views []cluster.View, d *strictyaml.Document) {
-	if !s.State.IsZero() && (s.Leader.IsZero() || s.Settled.IsZero()) {
-		d.Errorf("add both", []any{s.State, system}, "state needs the commands leader and settled: "+
-			"a node that is only late must not look like one that lost writes")
-	}
 	s.Setup.check(system, views, d)
 	for _, c := range []*templates.Command{s.Leader, s.State, s.Settled, &s.Setup.Command} {
 		for _, v := range views {
@@ -70,18 +74,42 @@ func (s Set) Check(system any, views []cluster.View, d *strictyaml.Document) {
 	}
 }
 
-// able is a system that may have a command for Settled.
-type able struct{ Described }
+// able is a system that may have a command or a request for Settled.
+type able struct {
+	Described
+	asks inline.Questions
+}
 
 var _ systems.Settling = (*able)(nil)
 
 func (a *able) without() Described { return a.Described }
 
 // MarshalYAML writes the settings of the system.
-func (a *able) MarshalYAML() (any, error) { return a.Described, nil }
+func (a *able) MarshalYAML() (any, error) {
+	var all, requests yaml.Node
+	err := errors.Join(all.Encode(a.Described), requests.Encode(a.asks))
+	all.Content = append(all.Content, requests.Content...)
+	return &all, err
+}
 
-// Settled runs the command settled, if there is one.
+// Program adds the ports of the requests to a compose file or to pods, which list no ports.
+func (a *able) Program(binary string) cluster.Program {
+	p := a.Described.Program(binary)
+	for _, name := range a.asks.Ports() {
+		number, err := strconv.Atoi(name)
+		known := slices.ContainsFunc(p.Ports, func(p cluster.Port) bool { return p.Name == name || p.Number == number })
+		if err == nil && !known && (p.Compose != nil || p.Running) {
+			p.Ports = append(p.Ports, cluster.Port{Name: name, Number: number})
+		}
+	}
+	return p
+}
+
+// Settled uses the request or the command settled, if there is one.
 func (a *able) Settled(ctx context.Context, n cluster.Node) error {
+	if a.asks.Settled != nil {
+		return a.asks.Settled.Ask(ctx, n)
+	}
 	command := a.Commands().Settled
 	if command.IsZero() {
 		return nil
@@ -101,19 +129,21 @@ var (
 	_ systems.Termless = (*led)(nil)
 )
 
-// PollEvery limits the load: each poll starts a process on the node.
-func (*led) PollEvery() time.Duration { return time.Second }
+// PollEvery limits the load: a command starts a process on the node, and the cost of a request is
+// unknown.
+func (l *led) PollEvery() time.Duration {
+	if l.asks.Leader != nil {
+		return time.Second / 2
+	}
+	return time.Second
+}
 
 // Termless marks it as a system without terms: the command only prints a node.
 func (*led) Termless() {}
 
-// Status runs the command on the node.
+// Status asks the node who leads.
 func (l *led) Status(ctx context.Context, n cluster.Node) (systems.Status, error) {
-	output, err := Run(ctx, n, *l.Commands().Leader)
-	var leader string
-	if err == nil {
-		leader, err = findNode(n, strings.TrimSpace(output))
-	}
+	leader, err := l.leader(ctx, n)
 	role := history.Role{Role: "follower", Leader: leader}
 	if leader == n.Name {
 		role.Role = "leader"
@@ -124,33 +154,20 @@ func (l *led) Status(ctx context.Context, n cluster.Node) (systems.Status, error
 	return systems.Status{Role: role}, err
 }
 
-// findNode returns the node with this name or address, or "" if the text is empty.
-func findNode(n cluster.Node, text string) (string, error) {
-	if text == "" {
-		return "", nil
+// leader returns the leader as the node sees it, or "".
+func (l *led) leader(ctx context.Context, n cluster.Node) (string, error) {
+	if l.asks.Leader != nil {
+		return l.asks.Leader.Ask(ctx, n)
 	}
-	v, err := n.View()
-	if err != nil {
+	output, err := Run(ctx, n, *l.Commands().Leader)
+	if output = strings.TrimSpace(output); err != nil || output == "" {
 		return "", err
 	}
-	hosts := make(map[string][]string)
-	for _, name := range v.Nodes {
-		if name == text {
-			return name, nil
-		}
-		var host string
-		for port, address := range v.Dial[name] {
-			if address == text || n.Cluster.Address(name, port) == text {
-				return name, nil
-			}
-			host, _, _ = net.SplitHostPort(address) // a runtime made it
-		}
-		hosts[host] = append(hosts[host], name)
+	leader, err := inline.FindNode(n, output, "")
+	if err == nil && leader == "" {
+		err = fmt.Errorf("the command leader printed %q, which is neither a node nor one of its addresses", output)
 	}
-	if found := hosts[text]; len(found) == 1 {
-		return found[0], nil
-	}
-	return "", fmt.Errorf("the command leader printed %q, which is neither a node nor one of its addresses", text)
+	return leader, err
 }
 
 // readable is a system that also has a command for the state of a node.
@@ -158,9 +175,22 @@ type readable struct{ led }
 
 var _ systems.State = (*readable)(nil)
 
+// Check also reports a state without the other two.
+func (r *readable) Check(d *strictyaml.Document) {
+	r.Described.Check(d)
+	if s := r.Commands(); s.Leader.IsZero() && r.asks.Leader == nil || s.Settled.IsZero() && r.asks.Settled == nil {
+		d.Errorf("add both", []any{s.State, r.asks.State, r.Described}, "state needs the commands leader and settled: "+
+			"a node that is only late must not look like one that lost writes")
+	}
+}
+
 // State reads a JSON object with all keys and their values. Applied stays 0, because schism does
 // not know the system's log: the states are only read after Settled has returned nil.
 func (r *readable) State(ctx context.Context, n cluster.Node) (s history.FinalState, err error) {
+	if r.asks.State != nil {
+		s.State, err = r.asks.State.Ask(ctx, n)
+		return s, err
+	}
 	output, err := Run(ctx, n, *r.Commands().State)
 	if err != nil {
 		return s, err

@@ -13,6 +13,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/trial"
 	"schism/run/internal/observer"
 	"schism/run/internal/wait"
 	"schism/systems"
@@ -277,7 +278,7 @@ func (r *Reader) finalState(
 	ctx, cancel := context.WithTimeout(ctx, max(r.Timeout, r.Observer.Timeout()))
 	defer cancel()
 	state, err := system.State(ctx, r.node(node))
-	delete(state.State, Scratch)
+	maps.DeleteFunc(state.State, func(key string, _ history.Value) bool { return key == Scratch || trial.IsKey(key) })
 	if r.ValueSize > 0 {
 		for key, value := range state.State {
 			state.State[key] = workload.Unpadded(value)
@@ -290,6 +291,9 @@ func (r *Reader) finalState(
 	switch {
 	case err != nil:
 		e.Kind, e.Error = history.Fail, err.Error()
+	case r.foreign(state):
+		e.Kind, e.Error = history.Fail, fmt.Sprintf("the state has keys such as %q, but none that clients used",
+			slices.Min(slices.Collect(maps.Keys(state.State))))
 	case state.Applied < commit:
 		e.Kind, e.Error = history.Fail, fmt.Sprintf("the node has not caught up: it has applied the log up to %d",
 			state.Applied)
@@ -299,6 +303,13 @@ func (r *Reader) finalState(
 	r.note(p, node, e.Kind)
 	_, err = r.Recorder.Record(e)
 	return state, e.Kind == history.OK, err
+}
+
+// foreign reports whether a state has only keys that no client used. Then the scenario asks for
+// something else, or the keys have a prefix, and all writes would seem lost.
+func (r *Reader) foreign(s history.FinalState) bool {
+	held := func(key string) bool { _, ok := s.State[key]; return ok }
+	return len(s.State) > 0 && len(r.Keys) > 0 && !slices.ContainsFunc(r.Keys, held)
 }
 
 // note notes the outcome of one of the last reads.

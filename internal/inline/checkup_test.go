@@ -1,0 +1,69 @@
+package inline
+
+import (
+	"fmt"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+
+	"schism/clients"
+	"schism/cluster"
+	"schism/history"
+)
+
+// serveStore is a correct store: GET KEY, PUT KEY VALUE, CAS KEY FROM TO.
+func serveStore(t *testing.T) string {
+	var mu sync.Mutex
+	values := make(map[string]string)
+	return serveLines(t, func(line string, conn net.Conn) bool {
+		mu.Lock()
+		defer mu.Unlock()
+		switch w := strings.Fields(line); {
+		case w[0] == "GET":
+			fmt.Fprintln(conn, values[w[1]])
+		case w[0] == "CAS" && values[w[1]] != w[2]:
+			fmt.Fprintln(conn, "DONE 0")
+		default:
+			values[w[1]] = w[len(w)-1]
+			fmt.Fprintln(conn, "DONE 1")
+		}
+		return true
+	})
+}
+
+// Without the trials, each of these mistakes would make the store look broken.
+func TestSetup_TriesDescription(t *testing.T) {
+	const right = `
+read: {send: "GET {{.Key}}", absent: ""}
+write: {send: "PUT {{.Key}} {{.Value}}", ok: /DONE/}
+cas: {send: "CAS {{.Key}} {{.From}} {{.Value}}", ok: /DONE/, mismatch: DONE 0}
+fail: NO
+`
+	for name, c := range map[string]struct{ old, new, want string }{
+		"right":         {},
+		"other key":     {"GET ", "GET /", "✗ this is a wrong value"},
+		"no mismatch":   {"DONE 0", "DONE false", "✗ this must fail"},
+		"check is left": {"DONE 0}", "DONE false}\ncheck: false", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			d, err := describe(strings.Replace(right, c.old, c.new, 1))
+			if err != nil {
+				t.Fatal(err)
+			}
+			d.Model, d.Mix = history.ModelCASRegister, map[string]int{history.Write: 1, history.CAS: 1}
+			follower := serveLines(t, func(_ string, conn net.Conn) bool { fmt.Fprintln(conn, "NO"); return true })
+			n1 := first(follower, serveStore(t))
+			s, err := d.Start(clients.Run{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			s.(*session).lag = 0
+			err = s.Setup(t.Context(), []cluster.Node{n1, {Name: "n2", Cluster: n1.Cluster}})
+			if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+				t.Errorf("got %v, want %q", err, c.want)
+			}
+		})
+	}
+}

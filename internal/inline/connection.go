@@ -1,0 +1,125 @@
+package inline
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"syscall"
+	"time"
+)
+
+// connection sends requests to one address, each exactly once. It does not use http.Transport,
+// which repeats a request if a connection breaks that it has used before.
+type connection struct {
+	address string
+	conn    net.Conn // nil: the next request connects
+	limit   io.LimitedReader
+	in      *bufio.Reader
+}
+
+// mostBytes limits an answer.
+const mostBytes = 64 << 20
+
+// exchange sends a request and reads its answer. sent is false if no byte can have left. After an
+// error the connection is closed, so that a late answer is not taken for that to the next request.
+func (c *connection) exchange(ctx context.Context, m message) (a *answer, sent bool, err error) {
+	request, err := m.encode(c.address)
+	if err == nil {
+		err = c.open(ctx)
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	conn, keep := c.conn, true
+	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) }) // it fails only if closed
+	c.limit.N = mostBytes
+	if _, err = conn.Write(request); err == nil && m.method == "" {
+		a, err = c.readLines(m.more)
+	} else if err == nil {
+		a, keep, err = c.readHTTP(m.method)
+	}
+	if c.limit.N == 0 {
+		err = fmt.Errorf("the answer has more than %d MiB", mostBytes>>20)
+	}
+	if !stop() || err != nil || !keep {
+		c.close()
+	}
+	return a, true, err
+}
+
+func (c *connection) open(ctx context.Context) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if c.conn != nil && c.quiet() {
+		return nil
+	}
+	c.close()
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", c.address)
+	if err != nil {
+		return err
+	}
+	c.conn, c.limit.R = conn, conn
+	c.in = bufio.NewReader(&c.limit)
+	return nil
+}
+
+// quiet reports whether the node has neither closed the connection nor sent anything since its last
+// answer.
+func (c *connection) quiet() bool {
+	raw, err := c.conn.(*net.TCPConn).SyscallConn()
+	if err != nil || c.in.Buffered() > 0 {
+		return false
+	}
+	var readErr error
+	err = raw.Read(func(fd uintptr) bool {
+		_, readErr = syscall.Read(int(fd), make([]byte, 1))
+		return true
+	})
+	return err == nil && errors.Is(readErr, syscall.EAGAIN)
+}
+
+func (c *connection) readLines(more conditions) (*answer, error) {
+	var text []byte
+	for {
+		line, err := c.in.ReadBytes('\n')
+		if text = append(text, line...); err != nil && len(text) > 0 {
+			return nil, fmt.Errorf("the answer has no end: %s", oneLine(string(text)))
+		} else if err != nil {
+			return nil, err
+		}
+		if more == nil || !more.match(newAnswer(line)) {
+			return newAnswer(text), nil
+		}
+	}
+}
+
+// readHTTP also returns whether the connection can take another request.
+func (c *connection) readHTTP(method string) (a *answer, keep bool, err error) {
+	resp, err := http.ReadResponse(c.in, &http.Request{Method: method})
+	if err != nil {
+		return nil, false, err
+	}
+	if resp.StatusCode/100 == 1 { // the real answer follows
+		return c.readHTTP(method)
+	}
+	body, err := io.ReadAll(resp.Body) // at its end it needs no Close, which could block before
+	if err != nil {
+		return nil, false, err
+	}
+	a = newAnswer(body)
+	a.status, a.header = resp.StatusCode, resp.Header
+	a.doubtful = len(body) == 0 && resp.ContentLength < 0 && resp.TransferEncoding == nil
+	return a, !resp.Close, nil
+}
+
+func (c *connection) close() {
+	if c.conn != nil {
+		c.conn.Close()
+		c.conn = nil
+	}
+}

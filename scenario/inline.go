@@ -1,0 +1,87 @@
+package scenario
+
+import (
+	"reflect"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"schism/configs/strictyaml"
+	"schism/internal/inline"
+	"schism/systems"
+	"schism/systems/commands"
+)
+
+// hasRequests reports whether the fields of a client describe its requests.
+func hasRequests(fields []strictyaml.Field) bool {
+	return slices.ContainsFunc(fields, func(f strictyaml.Field) bool {
+		return slices.Contains(inline.Requests(), f.Key.Value)
+	})
+}
+
+// completeRequests gives the requests what they must know about the workload and the schedule.
+func (s *Scenario) completeRequests() {
+	if client, ok := s.Client.Options.(*inline.Driver); ok {
+		client.Model, client.Mix = s.ModelName(), s.Workload.Mix.byF()
+	}
+	for _, a := range s.Asks() {
+		if state := s.Cluster.questions.State; state != nil && a.Name != "" {
+			state.Asks = append(state.Asks, a.Name)
+		}
+	}
+}
+
+// checkRequests reports mistakes in the requests of the client and of the cluster.
+func (s *Scenario) checkRequests(d *strictyaml.Document) {
+	if s.Client.recorded { // they were checked before the run
+		return
+	}
+	views := s.Cluster.Options.Program("schism").Sketch(s.Nodes())
+	s.Cluster.questions.Check(views, d)
+	if client, ok := s.Client.Options.(*inline.Driver); ok {
+		client.CheckFor(views, s.Workload.Keys, d)
+	}
+}
+
+// questionFields are the fields of a cluster that have a command or a request.
+var questionFields = []string{"leader", "state", "settled"}
+
+// decodeDescribed reads the settings of a system that the scenario describes, and returns the
+// system with its abilities.
+func (c *ClusterSpec) decodeDescribed(n *yaml.Node, system commands.Described, d *strictyaml.Document) systems.System {
+	all, requests := n.Content, *n
+	n.Content, requests.Content = nil, nil
+	for pair := range slices.Chunk(all, 2) {
+		to := n
+		if slices.Contains(questionFields, pair[0].Value) && pair[1].Kind == yaml.MappingNode {
+			to = &requests
+		}
+		to.Content = append(to.Content, pair...)
+	}
+	d.Value(n, system)
+	d.Value(&requests, &c.questions)
+	return commands.GiveWith(system, c.questions)
+}
+
+// questions lets the fields of a cluster that have a command have a request instead.
+func (g *schemer) questions(properties schema) {
+	for name, request := range g.structure(reflect.TypeFor[inline.Questions]())["properties"].(schema) {
+		request.(schema)["properties"].(schema)["port"] = nameOrNumber()
+		properties[name] = schema{"anyOf": []any{properties[name], request}}
+	}
+}
+
+// requests is a client that the scenario describes.
+func (g *schemer) requests() schema {
+	s := g.structure(reflect.TypeFor[inline.Driver]())
+	s["properties"].(schema)["follow"] = schema{"type": []string{"boolean", "string"}}
+	s["properties"].(schema)["port"] = nameOrNumber()
+	var some []schema
+	for _, name := range inline.Requests() {
+		some = append(some, schema{"required": []string{name}})
+	}
+	s["anyOf"] = some
+	return s
+}
+
+func nameOrNumber() schema { return schema{"type": []string{"integer", "string"}} }
