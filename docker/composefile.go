@@ -190,15 +190,15 @@ func (c *Cluster) forwarders() (names []string) {
 	services := c.spec.Program.Compose.Services
 	for name, s := range services {
 		reached := 0
-		for _, n := range c.nodes {
+		for _, n := range c.spec.Nodes {
 			if slices.ContainsFunc(s.NetworksByPriority(), func(key string) bool {
-				_, common := services[n.name].Networks[key]
+				_, common := services[n].Networks[key]
 				return common
 			}) {
 				reached++
 			}
 		}
-		if (reached > 1 || s.NetworkMode == "host") && !c.isNode(name) {
+		if (reached > 1 || s.NetworkMode == "host") && !slices.Contains(c.spec.Nodes, name) {
 			names = append(names, name)
 		}
 	}
@@ -206,7 +206,10 @@ func (c *Cluster) forwarders() (names []string) {
 	return names
 }
 
-func (c *Cluster) isNode(service string) bool { return slices.Contains(c.spec.Nodes, service) }
+// isNode reports whether a service runs as nodes do, with a holder. So do those whose links faults cut.
+func (c *Cluster) isNode(service string) bool {
+	return slices.Contains(c.spec.Nodes, service) || slices.Contains(c.spec.Services, service)
+}
 
 // ofNetwork says whether a kernel parameter belongs to the network namespace.
 func ofNetwork(sysctl string) bool { return strings.HasPrefix(sysctl, "net.") }

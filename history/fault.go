@@ -29,10 +29,11 @@ type Fault struct {
 
 	// Targets are the nodes that each selector chose when the fault struck: {"leader": ["n1"]}.
 	Targets map[string][]string `json:"targets,omitempty"`
-	Groups  [][]string          `json:"groups,omitempty"` // partition: groups of nodes that can still reach each other
-	Cut     [][2]string         `json:"cut,omitempty"`    // partition: links that are cut, from → to
-	Load    string              `json:"load,omitempty"`   // load: the rate of the clients: "0/s"
-	Nodes   []string            `json:"nodes,omitempty"`  // kill, pause: the nodes that it struck
+	Groups  [][]string          `json:"groups,omitempty"`  // partition: groups of nodes that can still reach each other
+	Cut     [][2]string         `json:"cut,omitempty"`     // partition: links that are cut, from → to
+	Clients []string            `json:"clients,omitempty"` // the nodes whose links with the clients it cuts or delays
+	Load    string              `json:"load,omitempty"`    // load: the rate of the clients: "0/s"
+	Nodes   []string            `json:"nodes,omitempty"`   // kill, pause: the nodes that it struck
 	Effects Effects             `json:"effects,omitempty"`
 
 	// Bit reports whether the fault had its effect (FaultProof), or whether the effect is gone

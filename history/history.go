@@ -77,6 +77,9 @@ func (f FaultLife) Resolved() Fault {
 		if e.Cut != nil {
 			all.Cut = e.Cut
 		}
+		if e.Clients != nil {
+			all.Clients = e.Clients
+		}
 		if e.Load != "" {
 			all.Load = e.Load
 		}

@@ -2,6 +2,9 @@ package history
 
 import "slices"
 
+// Clients stands for all clients where a fault names the ends of links, unless a node has this name.
+const Clients = "clients"
+
 // Layout says what the nodes are for. In the zero value, every node serves clients and holds data.
 // The methods take all nodes of the cluster.
 type Layout struct {

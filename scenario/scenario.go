@@ -39,6 +39,7 @@ type Scenario struct {
 	// themselves have these values, too.
 	Choice       checker.Choice `yaml:"choice,omitempty"`
 	combinations []*Scenario    // nil: nothing varies
+	services     []string       // of a compose file, which are no nodes, and which faults name
 	// Alone makes a suite run nothing else at the same time, because the limits of the scenario only
 	// hold on an idle machine.
 	Alone    bool             `yaml:"alone,omitempty"`

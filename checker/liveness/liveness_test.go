@@ -24,6 +24,7 @@ import (
 //	2.0 cut n5             n5 loses its links to all others, until heal
 //	2.0 link n1 n5         n1 and n5 lose their link, both ways
 //	2.0 kill n1
+//	2.0 hold n1            the links between the clients and n1 are cut
 //	3.0 heal
 //	3.0 refuses n1         n1 refuses to start from its damaged disk
 //	3.5 stall 0.3 n2       n2 stood still for 0.3 s until now; without a node, the controller did
@@ -83,7 +84,7 @@ func (p *player) step(w []string) {
 			e.Node = w[3]
 		}
 		p.add(at, e)
-	case slices.Contains([]string{"cut", "link", "kill", "heal"}, w[1]):
+	case slices.Contains([]string{"cut", "link", "hold", "kill", "heal"}, w[1]):
 		p.strike(at, w[1], w[2:])
 	case w[1] == "refuses":
 		p.add(at, history.Event{Process: history.Nemesis, Kind: history.Info, F: history.Refused, Node: w[2],
@@ -135,6 +136,8 @@ func (p *player) strike(at time.Duration, what string, nodes []string) {
 	f := history.Fault{ID: p.id, Phase: history.FaultStart, Text: what}
 	kind := "kill"
 	switch what {
+	case "hold":
+		kind, f.Clients = "cut", nodes
 	case "link":
 		kind, f.What = "cut", nodes[0]+"<->"+nodes[1]
 		f.Cut = [][2]string{{nodes[0], nodes[1]}, {nodes[1], nodes[0]}}
@@ -364,5 +367,15 @@ func TestMeasures(t *testing.T) {
 	if want := "At nodes with a majority clients waited 500 ms at most for a success; 1 change of leader, the term " +
 		"rose from 2 to 3; 500 ms without a leader in all."; check.Message != want {
 		t.Errorf("%s\nwant\n%s", check.Message, want)
+	}
+}
+
+// The node that clients cannot reach may be the only one that serves.
+func TestUnavailable_ClientsCutOff(t *testing.T) {
+	for fault, want := range map[string]checker.Verdict{"hold n1": checker.Valid, "kill n1": checker.Invalid} {
+		h := script(t, inTurn(busy(0, 1, "n1"), "1.1 "+fault+"\n1.2 c2 n2 call\n4.9 c2 info\n5.0 heal", busy(5.1, 6, "n1")))
+		if got := (Checker{Limits{Unavailable: time.Second}}).Check(t.Context(), h); got.Verdict != want {
+			t.Errorf("%s: %v, want %v: %s", fault, got.Verdict, want, got.Message)
+		}
 	}
 }

@@ -73,6 +73,10 @@ func (k *timeline) sides(f *history.FaultLife, t time.Duration) []side {
 	}
 	var all []side
 	for _, nodes := range groups {
+		// A partition may also name the clients and services.
+		nodes = slices.DeleteFunc(slices.Clone(nodes), func(n string) bool {
+			return len(k.h.Header.Nodes) > 0 && !slices.Contains(k.reach.nodes, n)
+		})
 		if len(nodes) > 0 {
 			all = append(all, side{nodes, e.words(nodes)})
 		}

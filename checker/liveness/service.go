@@ -1,6 +1,7 @@
 package liveness
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -170,7 +171,7 @@ func (k *timeline) majority(f, node string) *service {
 // promised, so a new gap begins after such a time.
 func (k *timeline) longestGap(s *service, node string) (best gap) {
 	for _, w := range k.reach.withMajority(node) {
-		for _, w := range k.usualLoad(w) {
+		for _, w := range k.usualClients(w) {
 			if g := s.longestGap(w); g.length() > best.length() {
 				best = g
 			}
@@ -179,10 +180,18 @@ func (k *timeline) longestGap(s *service, node string) (best gap) {
 	return best
 }
 
-// usualLoad returns the parts of w in which the schedule did not change the load. While it lets
-// clients ask only now and then, the time between two failures proves nothing.
-func (k *timeline) usualLoad(w interval) (parts []interval) {
-	for _, t := range checker.LoadChanges(k.h) {
+// usualClients returns the parts of w in which the schedule left the clients alone. While it lets
+// them ask only now and then, the time between two failures proves nothing. Nor does it while their
+// links with any node are cut or slow: that node may be the only one that serves.
+func (k *timeline) usualClients(w interval) (parts []interval) {
+	changes := checker.LoadChanges(k.h)
+	for i := range k.h.Faults {
+		if f := &k.h.Faults[i]; !f.Missed() && len(f.Resolved().Clients) > 0 {
+			changes = append(changes, [2]time.Duration{f.Start, healedAt(f, k.h.End)})
+		}
+	}
+	slices.SortFunc(changes, func(a, b [2]time.Duration) int { return cmp.Compare(a[0], b[0]) })
+	for _, t := range changes {
 		if t[0] >= w.to || t[1] <= w.from {
 			continue
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"schism/history"
 )
 
 // linkState says which nodes could communicate from a time on, until the next linkState.
@@ -100,6 +102,16 @@ func (n network) sentence(t time.Duration, not string) string {
 	if !n.anyCut(t) {
 		return "All links were open."
 	}
+	outsiders := slices.Clone(n.layout.Services)
+	if !slices.Contains(n.nodes, history.Clients) {
+		outsiders = append(outsiders, history.Clients)
+	}
+	return strings.Join(strings.Fields(n.amongNodes(t, not)+" "+n.oneWay(t, not, n.nodes, outsiders)+" "+
+		n.oneWay(t, not, outsiders, slices.Concat(n.nodes, outsiders))), " ")
+}
+
+// amongNodes is the sentence about the links between nodes; empty if none was cut.
+func (n network) amongNodes(t time.Duration, not string) string {
 	sides := n.sides(t)
 	if len(sides) > 1 && n.split(sides, t) {
 		if len(sides) == 2 {
@@ -111,7 +123,7 @@ func (n network) sentence(t time.Duration, not string) string {
 		}
 		return strings.Join(parts, " | ") + " " + not + " reach each other."
 	}
-	return n.oneWay(t, not)
+	return n.oneWay(t, not, n.nodes, n.nodes)
 }
 
 // split says whether every link between two sides was cut in both directions.
@@ -134,12 +146,12 @@ func (n network) split(sides [][]string, t time.Duration) bool {
 }
 
 // oneWay describes cuts that do not separate the nodes into groups: for each sender, the nodes that
-// it cannot reach.
-func (n network) oneWay(t time.Duration, not string) string {
+// it cannot reach. It is empty if there are none.
+func (n network) oneWay(t time.Duration, not string, senders, receivers []string) string {
 	var parts []string
-	for _, a := range n.nodes {
+	for _, a := range senders {
 		var to []string
-		for _, b := range n.nodes {
+		for _, b := range receivers {
 			if a != b && n.cut(a, b, t) {
 				to = append(to, name(b))
 			}
@@ -147,6 +159,9 @@ func (n network) oneWay(t time.Duration, not string) string {
 		if len(to) > 0 {
 			parts = append(parts, name(a)+" "+not+" reach "+list(to))
 		}
+	}
+	if len(parts) == 0 {
+		return ""
 	}
 	return strings.Join(parts, "; ") + "."
 }

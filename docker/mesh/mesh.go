@@ -52,13 +52,13 @@ func (n *Node) String() string { return n.Name }
 func New(runtime string, spec cluster.Spec) *Mesh {
 	m := &Mesh{runtime: runtime, spec: spec, probes: make(map[string]*probe)}
 	m.impaired.Store(new(map[cluster.Link]cluster.Impairment))
-	for _, name := range spec.Nodes {
+	for _, name := range slices.Concat(spec.Nodes, spec.Services) {
 		m.nodes = append(m.nodes, &Node{Name: name})
 	}
 	return m
 }
 
-// Members returns all nodes in the order of the Spec.
+// Members returns all nodes in the order of the Spec, and then its services.
 func (m *Mesh) Members() []*Node { return m.nodes }
 
 // Nodes implements cluster.Cluster.
