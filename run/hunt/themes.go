@@ -180,11 +180,9 @@ func (w *writer) failingMaintenance() (steps []string) {
 }
 
 // failingTransfers keeps the node away until a write succeeds: its return could complete a transfer
-// that would else never end. The others are a majority, so a limit can demand that write.
+// that would else never end.
 func (w *writer) failingTransfers() (steps []string) {
-	if w.registers() && len(w.calm.Limits.Service) == 0 {
-		w.try(fmt.Sprintf("limits.service=[{f: write, unavailable: %v}]", w.calm.Slowest()))
-	}
+	written := w.demandWrite()
 	for range 3 {
 		e := w.newEpisode(nemesis.One)
 		kind, ok := e.deposing()
@@ -194,11 +192,22 @@ func (w *writer) failingTransfers() (steps []string) {
 		fault := e.fault(kind, same)
 		inner := []string{"{transfer: nodes of " + e.name() + "}", w.wait(unnoticed)}
 		if w.chance(70) {
-			inner = append(inner, w.untilWritten()...)
+			inner = append(inner, written...)
 		}
 		steps = append(steps, during(fault, inner...), w.recovery(1))
 	}
 	return steps
+}
+
+// demandWrite returns the step that waits for a write while a minority is away, and sets the limit
+// that makes it an anomaly if none succeeds. Only a system that elects leaders owes that write.
+func (w *writer) demandWrite() []string {
+	if !w.registers() || !w.writesEverywhere() || len(w.calm.Limits.Service) > 0 {
+		return nil
+	}
+	limit := 2 * w.calm.Slowest()
+	w.try(fmt.Sprintf("limits.service=[{f: write, unavailable: %v}]", limit))
+	return []string{fmt.Sprintf("{until: written, within: %v}", limit+limit/10+w.calm.Workload.Timeout)}
 }
 
 // replicas returns the nodes, if they are enough for a failover, and each of them serves reads of
@@ -266,7 +275,13 @@ func (w *writer) eachLeads() []string {
 	}
 	w.choose("workload.rate", "150/s")
 	w.writeOnce(50)
-	steps := w.episodeSteps()
+	steps, written := w.episodeSteps(), []string(nil)
+	if !w.leads && w.calm.Timeouts.Election > 0 { // nothing else shows a node that follows no more
+		written = w.demandWrite()
+		if len(kinds) > 1 && kinds[0] == "kill" { // a restart would repair that node
+			kinds = kinds[1:]
+		}
+	}
 	kind, e := pick(w.random, kinds), w.newEpisode(same)
 	text := cmp.Or(isolations[kind], "$nodes")
 	size, ring := (len(nodes)-1)/2, slices.Concat(nodes, nodes)
@@ -275,8 +290,8 @@ func (w *writer) eachLeads() []string {
 	down = func(turn int) string {
 		inner := w.takeover()
 		if turn > 0 {
-			inner = []string{"{end: " + e.name() + "}",
-				readAll(minority(turn + 1)[0], max(w.time(2*failover), 3*time.Second)+w.lessons.start, ""), w.wait(1)}
+			read := readAll(minority(turn + 1)[0], max(w.time(2*failover), 3*time.Second)+w.lessons.start, "")
+			inner = slices.Concat([]string{"{end: " + e.name() + "}"}, written, []string{read, w.wait(1)})
 		}
 		fault := e.fault(form(kind, text), nemesis.Selector("["+strings.Join(minority(turn), ", ")+"]"))
 		if turn < len(nodes) {

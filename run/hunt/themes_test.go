@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/nemesis"
 	"schism/run"
 	"schism/run/internal/memory"
@@ -28,13 +29,13 @@ const (
 )
 
 // drawnInMemory returns the nth run of a hunt on a store in memory, which has only get and put.
-func drawnInMemory(t *testing.T, n int, system, defects string) *scenario.Scenario {
+func drawnInMemory(t *testing.T, n int, system, defects string, set ...string) *scenario.Scenario {
 	t.Helper()
 	s := surveyed(t, fmt.Sprintf(`
 name: store
 cluster: {system: %s, nodes: 3, options: {defects: [%s]}}
 workload: {name: register, mix: {read: 1, write: 1}, clients: 6, rate: 20/s, timeout: 1s}
-`, system, defects))
+`, system, defects), set...)
 	s.ofDisks = nil
 	s.kinds = slices.DeleteFunc(s.kinds, func(k nemesis.Kind) bool {
 		return !slices.Contains([]string{"kill", "partition", "pause", "rolling-restart"}, k.Name)
@@ -64,6 +65,7 @@ func runInMemory(t *testing.T, s *scenario.Scenario) (r *checker.Result, h *hist
 
 // A correct store passes each theme, even if it does not say who leads and only the leader serves.
 func TestThemes_Valid(t *testing.T) {
+	testenv.Need(t, "slow", nil)
 	for n, mark := range map[int]string{
 		largeValuesRun: "nodes of b1", maintenanceRun: "rolling-restart", eachLeadsRun: "every-key",
 		pausedLeaderRun: "background", longOutageRun: "for: 3",
@@ -105,6 +107,25 @@ func TestThemes_Find(t *testing.T) {
 		r, _ := runInMemory(t, drawnInMemory(t, c.n, c.system, c.defects))
 		if !slices.Contains(r.Found(), c.found) {
 			t.Errorf("run %d with %s is %v with %v: %q", c.n, c.defects, r.Verdict, r.Found(), r.Why)
+		}
+	}
+}
+
+// Without a command for the leader, a node that follows no more shows when the others need it. Only
+// a system that elects leaders may be blamed for that.
+func TestThemes_EachFollows(t *testing.T) {
+	testenv.Need(t, "slow", nil)
+	for _, c := range []struct {
+		defect, timeouts string
+		want             checker.Verdict
+	}{
+		{"deposed-astray", "{election: 300ms}", checker.Invalid},
+		{"no-failover", "{}", checker.Valid},
+	} {
+		s := drawnInMemory(t, eachLeadsRun, "plain-memory", "leader-only, "+c.defect, "timeouts="+c.timeouts)
+		if r, _ := runInMemory(t, s); r.Verdict != c.want ||
+			slices.Contains(r.Found(), checker.Unavailable) != (c.want == checker.Invalid) {
+			t.Errorf("%s is %v with %v: %q", c.defect, r.Verdict, r.Found(), r.Why)
 		}
 	}
 }

@@ -58,6 +58,8 @@ type node struct {
 
 func (n *node) works() bool { return n.state == cluster.Running && !n.hangs }
 
+func (n *node) joins() bool { return !time.Now().Before(n.away) }
+
 func (c *Cluster) has(defect string) bool { return slices.Contains(c.defects, defect) }
 
 // talk reports whether two nodes work and hear each other.
@@ -77,18 +79,18 @@ func (c *Cluster) count(cond func(name string) bool) (n int) {
 }
 
 func (c *Cluster) hasMajority(name string) bool {
-	return 2*c.count(func(other string) bool { return c.talk(name, other) }) > len(c.nodes)
+	return 2*c.count(func(other string) bool { return c.talk(name, other) && c.nodes[other].joins() }) > len(c.nodes)
 }
 
 // served reports whether a node talks with a leader that has a majority.
 func (c *Cluster) served(name string) bool {
-	return c.leader != "" && c.talk(c.leader, name) && !time.Now().Before(c.nodes[name].away)
+	return c.leader != "" && c.talk(c.leader, name) && c.nodes[name].joins()
 }
 
 // candidate returns the first of the nodes with a majority that have applied most, or "".
 func (c *Cluster) candidate() (best string) {
 	for i, name := range c.spec.Nodes {
-		able := c.hasMajority(name) && (i == 0 || !c.has(noFailover)) && !time.Now().Before(c.nodes[name].away)
+		able := c.hasMajority(name) && (i == 0 || !c.has(noFailover)) && c.nodes[name].joins()
 		if able && (best == "" || c.nodes[name].applied > c.nodes[best].applied) {
 			best = name
 		}
