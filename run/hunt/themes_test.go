@@ -82,6 +82,7 @@ func TestThemes_Valid(t *testing.T) {
 
 // Each node answers a read of the first key that was written once.
 func TestThemes_EachLeads(t *testing.T) {
+	testenv.Need(t, "slow", nil)
 	_, h := runInMemory(t, drawnInMemory(t, eachLeadsRun, "plain-memory", "leader-only"))
 	readers := make(map[string]bool)
 	for _, op := range h.Operations {
@@ -125,7 +126,7 @@ func TestThemes_EachFollows(t *testing.T) {
 		s := drawnInMemory(t, eachLeadsRun, "plain-memory", "leader-only, "+c.defect, "timeouts="+c.timeouts)
 		if r, _ := runInMemory(t, s); r.Verdict != c.want ||
 			slices.Contains(r.Found(), checker.Unavailable) != (c.want == checker.Invalid) {
-			t.Errorf("%s is %v with %v: %q", c.defect, r.Verdict, r.Found(), r.Why)
+			t.Errorf("%s is %v with %v: %q\n%v", c.defect, r.Verdict, r.Found(), r.Why, s.Nemesis)
 		}
 	}
 }
