@@ -105,7 +105,7 @@ func (x observed) role(node string, at time.Duration) (role history.Role, known 
 func (x observed) cutOff(node string, at time.Duration) string {
 	for i := range x.h.Faults {
 		f := &x.h.Faults[i]
-		if f.Active < 0 || at < f.Active || f.End >= 0 && at > f.End {
+		if f.Active < 0 || at < f.Active || f.End >= 0 && at > f.End || f.Bit != nil && !*f.Bit {
 			continue
 		}
 		r := f.Resolved()

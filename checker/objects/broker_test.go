@@ -85,7 +85,8 @@ func brokerSummary(ops []history.Operation) string {
 			taken = append(taken, o)
 		}
 	}
-	all, again := checker.ShowCount(len(acknowledged), "acknowledged message"), len(taken)-len(sent)+undelivered(sent, taken)
+	all := checker.ShowCount(len(acknowledged), "acknowledged message")
+	again := len(taken) - len(sent) + undelivered(sent, taken)
 	if unseen := undelivered(acknowledged, taken); unseen > 0 {
 		return fmt.Sprintf("%d of %s came out, and %d came out again. Dequeues without an answer may have taken the others.",
 			len(acknowledged)-unseen, all, again)

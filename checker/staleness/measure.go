@@ -34,8 +34,8 @@ type write struct {
 type seen struct {
 	upTo int64
 	op   *history.Operation
-	// For a register: the operation that returned at upTo, and the write of the value. Both are nil for
-	// the initial value.
+	// For a register: the operation that returned at upTo, and the write of the value. Both are nil
+	// for the initial value.
 	by, writer *history.Operation
 }
 

@@ -317,7 +317,8 @@ func TestAgreesWithBruteForce(t *testing.T) {
 	}
 }
 
-// checkSentences tests the summary and the anomaly of a history, for a limit that every stale read exceeds.
+// checkSentences tests the summary and the anomaly of a history, for a limit that every stale read
+// exceeds.
 func checkSentences(t *testing.T, h *history.History, lists bool,
 	brute func(*history.History) (int, time.Duration, int)) {
 	t.Helper()

@@ -210,7 +210,8 @@ func summary(ops []history.Operation, l Level, found []checker.Anomaly) string {
 		names[a.Name] = true
 	}
 	if len(names) > 0 {
-		return fmt.Sprintf("The transactions are not %s: %s.", l.Isolation, checker.ShowList(slices.Sorted(maps.Keys(names))))
+		return fmt.Sprintf("The transactions are not %s: %s.", l.Isolation,
+			checker.ShowList(slices.Sorted(maps.Keys(names))))
 	}
 	_, all := refTxns(ops)
 	for _, d := range all {

@@ -41,7 +41,8 @@ func (k *txnModel) checkAnomaly(ops []history.Operation, l Level, a checker.Anom
 	return nil
 }
 
-// reasons has each reason that a proof may give at a level, with the weakest level that promises it.
+// reasons has each reason that a proof may give at a level, with the weakest level that promises
+// it.
 func reasons(l Level) map[string]Isolation {
 	const (
 		cycle   = "each of these comes before the next, and the last before the first. No order explains that"
