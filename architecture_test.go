@@ -23,6 +23,8 @@ var imports = []struct {
 	{"schism/clock", []string{}},
 	{"schism/internal/testenv", []string{}},
 	{"schism/internal/logline", []string{}},
+	{"schism/internal/browse", []string{"schism/checker/...", "schism/history", "schism/run/hunt"}},
+	{"schism/internal/logtime", []string{"schism/history", "schism/internal/logline"}},
 	{"schism/internal/nodeset", []string{}},
 	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
 	{"schism/internal/waiting", []string{}},
@@ -46,6 +48,7 @@ var imports = []struct {
 	{"schism/checker/judge", []string{
 		"schism/history", "schism/history/importers", "schism/checker/...", "schism/configs/strictyaml",
 	}},
+	{"schism/checker/report", []string{"schism/history", "schism/checker/...", "schism/internal/logtime"}},
 	{"schism/checker/...", []string{"schism/history", "schism/checker/..."}},
 	{"schism/nemesis/...", []string{
 		"schism/clock", "schism/cluster", "schism/cluster/templates", "schism/configs/strictyaml", "schism/history",
@@ -79,7 +82,7 @@ var imports = []struct {
 		"schism/systems", "schism/workload",
 	}},
 	{"schism/run", []string{
-		"schism/run/internal/...",
+		"schism/run/internal/...", "schism/internal/logtime",
 		"schism/clients", "schism/clients/exec", // client programs stay on this machine
 		"schism/scenario", "schism/systems", "schism/checker/...", "schism/clock", "schism/cluster",
 		"schism/configs/strictyaml", // to hide the values of environment variables
@@ -99,6 +102,7 @@ var imports = []struct {
 		"schism/history"}},
 	// Only cmd links the tester and the target.
 	{"schism/cmd/...", []string{
+		"schism/internal/browse",
 		"schism/run/...", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/history",
 		"schism/clients/exec", "schism/cluster", "schism/internal/inline", "schism/workload", // to check a client
 		"schism/history/importers",

@@ -18,6 +18,7 @@ import (
 	"schism/checker"
 	"schism/checker/judge"
 	"schism/checker/report"
+	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/waiting"
 	"schism/scenario"
@@ -140,6 +141,13 @@ func writeReport(dir history.RunDir, s *scenario.Scenario, h *history.History, r
 		return err
 	}
 	in := report.Input{History: h, Result: r, Scenario: about, Dir: string(dir)}
+	// A directory can come from anywhere, so no link may lead out of it. And logs can have passwords.
+	if root, err := os.OpenRoot(string(dir)); err == nil {
+		defer root.Close()
+		if strictyaml.CanMask(about.YAML) {
+			in.Logs, in.Mask = root.FS(), strictyaml.Mask
+		}
+	}
 	var pictureErr error
 	picture := drawProof(s, h, r)
 	if picture != nil {

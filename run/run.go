@@ -21,6 +21,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/logtime"
 	"schism/internal/waiting"
 	"schism/nemesis"
 	"schism/run/internal/observer"
@@ -173,6 +174,12 @@ func (r *run) record(ctx context.Context) (err error) {
 		r.leave(ctx)
 		if err != nil || !r.o.Keep {
 			r.remove(ctx)
+		}
+	}()
+	endStamps := logtime.Stamp(r.dir, r.s.Nodes())
+	defer func() {
+		if err := endStamps(); err != nil {
+			r.log.Printf("! the report will lack logs: %v", err)
 		}
 	}()
 	watching, stop := context.WithCancel(context.WithoutCancel(ctx))

@@ -23,6 +23,7 @@ type page struct {
 	Rest    []anomalyRow // anomalies without a story
 	More    int          // number of further anomalies
 	Broken  []brokenRow  // the reasons why the run is vacuous
+	Logs    *logsView
 	Whole   wholeView
 	Checks  []checkRow
 	Periods []periodRow // the service for clients in each part of the run
@@ -69,7 +70,7 @@ func newPage(in Input) *page {
 		v, d := c.view(s, i)
 		p.Stories, p.Data = append(p.Stories, v), append(p.Data, d)
 	}
-	p.Whole = c.whole(stories)
+	p.Logs, p.Whole = c.logs(in, stories), c.whole(stories)
 	p.Checks, p.Worth, p.Periods = checkRows(in.Result), worthRows(in.Result), periodRows(in.Result)
 	if in.Result.Verdict == checker.Vacuous {
 		p.Broken = c.broken(in.Result)
@@ -88,6 +89,8 @@ func parts(v checker.Verdict, p *page) []part {
 	story, run, checks := part{"story", "What happened"}, part{"run", "Whole run"}, part{"checks", "Checks"}
 	all := []part{story, run, checks}
 	switch {
+	case p.Logs != nil && v != checker.Vacuous:
+		all = []part{story, {"logs", "Logs"}, run, checks}
 	case v == checker.Vacuous:
 		all = []part{{"broken", "What did not happen"}, checks, run}
 	case len(p.Stories)+len(p.Rest) == 0 && v == checker.Valid:

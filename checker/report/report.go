@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"io/fs"
 
 	"schism/checker"
 	"schism/history"
@@ -27,6 +28,10 @@ type Input struct {
 	Dir string
 	// Picture names the file beside the report with Porcupine's picture of the proof. It may be empty.
 	Picture string
+	// Logs is the run directory, from which the report takes the nodes' logs. nil: it shows none.
+	Logs fs.FS
+	// Mask hides passwords in a line of a log. It may be nil.
+	Mask func(string) string
 }
 
 // Scenario is the part of a scenario that the report shows. Every field may be empty.

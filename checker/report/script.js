@@ -1,6 +1,6 @@
 "use strict";
-// The page is complete without this script. It adds a cursor over the stories, keys, the theme and
-// the copy buttons. The page already contains every text that it shows.
+// The page is complete without this script. It adds a cursor over the stories, a search in the logs,
+// keys, the theme and the copy buttons. The page already contains every text that it shows.
 (() => {
   const root = document.documentElement;
   const stories = JSON.parse(document.getElementById("data").textContent) || [];
@@ -114,6 +114,38 @@
     all(".op", s.box).forEach((op) => op.addEventListener("focus", () => moveTo(s, Number(op.dataset.t))));
   }
 
+  // The logs: a search, and a click on anything that has a time goes to that time.
+  const log = document.querySelector(".log.all");
+  if (log) {
+    const rows = [...log.children], filters = log.previousElementSibling, [search, count] = filters.children;
+    const filter = () => {
+      const words = search.value.toLowerCase().split(/\s+/).filter(Boolean);
+      for (const row of rows) {
+        const text = [...row.children].map((part) => part.textContent).join(" ").toLowerCase();
+        row.hidden = !row.classList.contains("event") && !words.every((word) => text.includes(word));
+      }
+      const found = rows.filter((row) => !row.hidden && !row.classList.contains("event")).length;
+      count.textContent = words.length ? `${found} found` : "";
+    };
+    const center = (row) => { if (row) log.scrollTop = row.offsetTop - log.clientHeight / 2; };
+    const goToLog = (t) => {
+      const shown = rows.filter((row) => !row.hidden);
+      const row = shown.find((r) => Number(r.dataset.t) >= t) ?? shown.at(-1);
+      rows.forEach((r) => r.classList.toggle("here", r === row));
+      center(row);
+    };
+    filters.hidden = false;
+    search.addEventListener("input", filter);
+    steps.forEach(({ li, t }) => li.addEventListener("click", () => goToLog(t)));
+    for (const e of all("[data-log], .op")) {
+      const open = () => { goToLog(Number(e.dataset.log ?? e.dataset.t)); log.scrollIntoView({ block: "nearest" }); };
+      e.classList.add("timed");
+      e.addEventListener("click", () => getSelection().isCollapsed && open());
+      e.addEventListener("keydown", (key) => key.key === "Enter" && open());
+    }
+    center(log.querySelector(".focus"));
+  }
+
   // The theme of the system, until the reader chooses the other one.
   const store = {
     get: () => { try { return localStorage.getItem("schism-theme"); } catch { return null; } },
@@ -163,7 +195,7 @@
   }
 
   // Help, and the keys.
-  const keys = [["n p", "next, previous step"], ["← →", "move the cursor"], ["1 – 5", "go to a section"], ["t", "light or dark"], ["Esc", "reset"], ["?", "this list"]];
+  const keys = [["n p", "next, previous step"], ["← →", "move the cursor"], ["1 – 6", "go to a section"], ["t", "light or dark"], ["Esc", "reset"], ["?", "this list"]];
   const help = document.createElement("dialog");
   const title = document.createElement("h2");
   const list = document.createElement("dl");
@@ -183,7 +215,7 @@
   document.getElementById("keys").textContent = "Press ? for keys.";
 
   addEventListener("keydown", (e) => {
-    if (e.ctrlKey || e.metaKey || e.altKey) return;
+    if (e.ctrlKey || e.metaKey || e.altKey || e.target.matches("input")) return;
     const sections = all("main > section");
     if (e.key >= "1" && e.key <= "9") {
       sections[Number(e.key) - 1]?.scrollIntoView();

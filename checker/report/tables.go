@@ -145,6 +145,7 @@ type opTable struct {
 
 type opRow struct {
 	Index, Who, Words, Node, Began, Ended, Took, Outcome, Class string
+	Nanos                                                       int64 // its call
 }
 
 const listed = 20
@@ -232,7 +233,7 @@ func newOpRow(o proofOp) opRow {
 	row := opRow{
 		Index: strconv.FormatInt(o.Call, 10), Who: o.who(), Words: o.words(), Node: name(o.Node),
 		Began: seconds(o.CallTime), Ended: seconds(o.ReturnTime), Took: span(o.ReturnTime - o.CallTime),
-		Outcome: string(o.Outcome), Class: string(o.Outcome),
+		Outcome: string(o.Outcome), Class: string(o.Outcome), Nanos: int64(o.CallTime),
 	}
 	if o.noAnswer() {
 		row.Ended, row.Took = "no answer", "unknown"

@@ -20,6 +20,7 @@ type faultRow struct {
 	When, Kind, What string
 	Proof            []string
 	State            string // held, refuted, unproved
+	Nanos            int64  // its start
 }
 
 func (c timeline) whole(stories []story) wholeView {
@@ -44,7 +45,7 @@ func (c timeline) whole(stories []story) wholeView {
 
 func newFaultRow(f history.FaultLife) faultRow {
 	row := faultRow{Kind: upper(plain(f.F)), What: struckWords(f), State: "unproved", When: instant(f.Start) + " on"}
-	if f.Healed >= 0 {
+	if row.Nanos = int64(f.Start); f.Healed >= 0 {
 		row.When = instant(f.Start) + " to " + instant(f.Healed)
 	}
 	if f.Bit != nil {

@@ -156,7 +156,8 @@ func (f *suiteFlags) writePages(cmd *cobra.Command, entries []*suite.Entry, titl
 	}
 	series := suite.Count(entries)
 	about := browse.Suite{Title: title, Runs: len(entries), ExitStatus: series.ExitStatus(),
-		AsExpected: series.Runs() - series.Failed - series.Unexpected - series.Undecided, Seconds: time.Since(began).Seconds()}
+		AsExpected: series.Runs() - series.Failed - series.Unexpected - series.Undecided,
+		Seconds:    time.Since(began).Seconds()}
 	page, err := suite.Index(entries, title, string(dir), began)
 	if err == nil {
 		err = about.Write(string(dir), page)

@@ -81,6 +81,13 @@ func Mask(text string) string {
 	return expanded.mask.Replace(text)
 }
 
+// CanMask reports whether all variables in a text are set. Mask then replaces their values.
+func CanMask(text string) bool {
+	return !slices.ContainsFunc(variable.FindAllString(text, -1), func(found string) bool {
+		return Expand(found) == found
+	})
+}
+
 // MaskError returns err with a masked text.
 func MaskError(err error) error {
 	if err == nil {

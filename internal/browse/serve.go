@@ -64,7 +64,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // differ, because ssh forwards ports.
 func local(r *http.Request) bool {
 	host, origin := (&url.URL{Host: r.Host}).Hostname(), r.Header.Get("Origin")
-	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, host) && (origin == "" || origin == "http://"+r.Host)
+	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, host) &&
+		(origin == "" || origin == "http://"+r.Host)
 }
 
 // isPage reports whether schism has written a file as HTML. All others are text: nodes write some.

@@ -1,0 +1,79 @@
+package logtime
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"testing/synctest"
+	"time"
+
+	"schism/history"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestStampAndRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir, nodes, logs := history.RunDir(t.TempDir()), []string{"n1", "n2", "no log"}, make(map[string]*os.File)
+		for _, node := range nodes[:2] {
+			must(t, os.MkdirAll(filepath.Dir(dir.NodeLog(node)), 0o755))
+			log, err := os.Create(dir.NodeLog(node))
+			must(t, err)
+			defer log.Close()
+			logs[node] = log
+		}
+		start, end := time.Now(), Stamp(dir, nodes)
+		time.Sleep(tick / 2)
+		for _, write := range [][2]string{ // one each second
+			{"n1", "applied 7\nstarting\n"},
+			{"n2", "\x1b[1mapplied\x1b[0m 1234\r\n\nlost the "},
+			{"n2", "leader n1\n" + strings.Repeat("x", 3*longestPart) + "\nlost the leader n2\n"},
+			{"n1", "no line break"},
+			{"n2", "too late\n"},
+		} {
+			fmt.Fprint(logs[write[0]], write[1])
+			time.Sleep(time.Second)
+		}
+		must(t, end())
+		e := Read(os.DirFS(string(dir)), Query{Start: start, Nodes: nodes, From: time.Second, To: 4 * time.Second,
+			Moments: []time.Duration{3 * time.Second}})
+		var got []string
+		for _, l := range e.Lines {
+			got = append(got, fmt.Sprintf("%v %s %.18s %+v", l.At, l.Node, l.Text, *l.Kind))
+		}
+		want := []string{
+			"3.005s n1 no line break {Inside:1 Elsewhere:false}",
+			"2.005s n2 xxxxxxxxxxxxxxxxxx {Inside:1 Elsewhere:false}",
+			"2.005s n2 lost the leader n2 {Inside:2 Elsewhere:false}",
+			"1.005s n2 applied 1234 {Inside:1 Elsewhere:true}",
+			"1.005s n2 lost the leader n1 {Inside:2 Elsewhere:false}",
+		}
+		if !slices.Equal(got, want) || e.Cut || e.Sampled {
+			t.Errorf("cut: %t, sampled: %t, lines:\n%s", e.Cut, e.Sampled, strings.Join(got, "\n"))
+		}
+	})
+}
+
+func TestRead_DamagedStamps(t *testing.T) {
+	for stamps, want := range map[string]int{
+		"":                                   0,
+		"1 2 n1\n2 4 n":                      1,
+		"\r\n1 2 n1\r\nwords\r\n2 4 n1\r\n":  2,
+		"1 9999999999999999 n1\n2 4 n1\n":    2,
+		"1 -5 n1\n1 4 ../n1\n2 2 n1\n3 1 n1": 1,
+	} {
+		dir := fstest.MapFS{File: {Data: []byte(stamps)}, "nodes/n1/n1.log": {Data: []byte("a\nb\n")}}
+		if e := Read(dir, Query{Start: time.Unix(0, 0), Nodes: []string{"n1"}, To: time.Second}); len(e.Lines) != want {
+			t.Errorf("%q: %+v, want %d lines", stamps, e.Lines, want)
+		}
+	}
+}

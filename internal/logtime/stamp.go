@@ -1,0 +1,82 @@
+// Package logtime puts the nodes' logs on the time axis of a run, whatever their format. It notes
+// when each log grew, and leaves the logs as the nodes wrote them.
+package logtime
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"schism/history"
+)
+
+// File is in a run's directory. Each line has a time in microseconds since 1970, the size that a
+// log had then, and its node.
+const File = "logtimes.txt"
+
+// tick is how often the logs are looked at. So a stamp is up to this much later than its line.
+const tick = 5 * time.Millisecond
+
+// Stamp notes the growth of those logs that exist now, until end is called.
+func Stamp(dir history.RunDir, nodes []string) (end func() error) {
+	s := &stamper{start: time.Now()}
+	for _, node := range nodes {
+		if file, err := os.Open(dir.NodeLog(node)); err == nil {
+			s.logs = append(s.logs, &growing{node: node, file: file})
+		}
+	}
+	if len(s.logs) == 0 {
+		return func() error { return nil }
+	}
+	stop, done := make(chan struct{}), make(chan error, 1)
+	go func() { done <- s.write(filepath.Join(string(dir), File), stop) }()
+	return func() error {
+		close(stop)
+		err := <-done
+		for _, l := range s.logs {
+			l.file.Close()
+		}
+		return err
+	}
+}
+
+type stamper struct {
+	start time.Time
+	logs  []*growing
+}
+
+type growing struct {
+	node string
+	file *os.File
+	size int64
+}
+
+func (s *stamper) write(path string, stop <-chan struct{}) error {
+	file, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	out, ticker := bufio.NewWriter(file), time.NewTicker(tick)
+	defer ticker.Stop()
+	for s.look(out); ; s.look(out) {
+		select {
+		case <-ticker.C:
+		case <-stop:
+			s.look(out)
+			return errors.Join(out.Flush(), file.Close())
+		}
+	}
+}
+
+func (s *stamper) look(out *bufio.Writer) {
+	for _, l := range s.logs {
+		if info, err := l.file.Stat(); err == nil && info.Size() > l.size {
+			l.size = info.Size()
+			now := s.start.Round(0).Add(time.Since(s.start)) // the wall clock may jump
+			fmt.Fprintln(out, now.UnixMicro(), l.size, l.node)
+		}
+	}
+}
