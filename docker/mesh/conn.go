@@ -13,8 +13,9 @@ import (
 	"schism/docker/netagent"
 )
 
-// readyTime limits the set-up of the agent, which takes about 20 ms on an idle machine.
-const readyTime = 20 * time.Second
+// readyTime limits the set-up of the agent, which takes about 20 ms on an idle machine. On a busy
+// one, all containers have stood still for most of a minute.
+const readyTime = 2 * time.Minute
 
 // writeTime limits the time for writing one line to the agent. A line is shorter than the buffer of
 // any pipe, so only an engine that hangs takes longer.
