@@ -64,6 +64,9 @@ func (s *Scenario) Fit(r cluster.Runtime) cluster.Runtime {
 			children.Network = cmp.Or(children.Network, process.Namespaces)
 		}
 	})
+	if children.Network == "" && s.Cluster.System == Defaults().Cluster.System { // they cost less
+		children.Network, children.Why = process.Proxies, "the bundled store needs no more"
+	}
 	return children.For(s.Cluster.Options.Program(children.Agent), s.Nodes())
 }
 

@@ -28,10 +28,10 @@ func (r Runtime) For(p cluster.Program, nodes []string) Runtime {
 	switch {
 	case r.Network != "":
 	case fixedPort(p) != 0:
-		r.Network, r.why = Namespaces, fmt.Sprint("the fixed port ", fixedPort(p))
+		r.Network, r.Why = Namespaces, fmt.Sprint("the fixed port ", fixedPort(p))
 	case r.Agent != "":
 		if why := needsMachine(p, nodes); why != "" {
-			r.Network, r.why = Proxies, why+"; `network: namespaces` under cluster overrides this"
+			r.Network, r.Why = Proxies, why+"; `network: namespaces` under cluster overrides this"
 		}
 	}
 	return r
@@ -85,7 +85,7 @@ func needsMachine(p cluster.Program, nodes []string) string {
 func (r Runtime) whyProxies() error {
 	switch {
 	case r.Network == Proxies:
-		return errors.New(cmp.Or(r.why, "`network: proxies` asks for them"))
+		return errors.New(cmp.Or(r.Why, "`network: proxies` asks for them"))
 	case r.Agent == "":
 		return errors.New("the runtime has no agent")
 	}
@@ -123,7 +123,7 @@ func (r Runtime) describe(noNamespaces error) (string, error) {
 		return "namespaces, an address for each node", nil
 	case r.Network == Namespaces:
 		return "", fmt.Errorf("%s needs a network namespace for each node: %w; or choose `runtime: docker`",
-			cmp.Or(r.why, "`loss` or `network: namespaces`"), noNamespaces)
+			cmp.Or(r.Why, "`loss` or `network: namespaces`"), noNamespaces)
 	}
 	return fmt.Sprintf("proxies on 127.0.0.1 (%v)", noNamespaces), nil
 }

@@ -130,7 +130,8 @@ func TestNamespaces_OrdinaryUser(t *testing.T) {
 	defer os.RemoveAll(dir)
 	binary, err := os.ReadFile(testenv.Schism(t))
 	check(t, err)
-	scenario := "name: user\ncluster: {runtime: process, nodes: 1}\nworkload: {clients: 1, rate: 10/s, duration: 1s}\n" +
+	scenario := "name: user\ncluster: {runtime: process, network: namespaces, nodes: 1}\n" +
+		"workload: {clients: 1, rate: 10/s, duration: 1s}\n" +
 		`nemesis: [{at: 0s, run: {at: n1, command: "sh -c 'id -u >` + dir + `/id'"}}]`
 	syscall.ForkLock.RLock() // a child with the open file would keep it from running
 	err = os.WriteFile(filepath.Join(dir, "schism"), binary, 0o755)

@@ -55,8 +55,8 @@ type Runtime struct {
 	// Network is Namespaces or Proxies. Empty: namespaces, unless the machine forbids them, or For
 	// finds a reason against them.
 	Network string
-
-	why string // For has chosen the network
+	// Why is the reason for Network, for messages. It may be empty.
+	Why string
 }
 
 var (
