@@ -23,6 +23,7 @@ type lessons struct {
 	start   time.Duration // how long the cluster needs to start
 	set     []string      // settings that replace those which the hunt chooses: "workload.keys=20"
 	without []string      // kinds of faults to leave out, unless no others are left
+	moments moments       // at which to strike, the most urgent first
 }
 
 // draw returns the scenario of the nth run of a hunt that has learned nothing.
@@ -122,6 +123,9 @@ func (d *draft) faultKinds(ofGroup *rand.Rand) []nemesis.Kind {
 // withFaults returns the scenario with a random schedule.
 func (d *draft) withFaults(n int, kinds []nemesis.Kind) (one *scenario.Scenario, err error) {
 	if one := d.withTheme(n, kinds); one != nil {
+		return one, nil
+	}
+	if one := d.withMoments(n, kinds); one != nil {
 		return one, nil
 	}
 	for range maxDraws {

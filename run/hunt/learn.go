@@ -103,6 +103,7 @@ func (h *hunt) choose(n int) (*scenario.Scenario, error) {
 			futile = learned.seldomUsed()
 		}
 		l = lessons{start: learned.Startup, set: h.eased(learned.Ease), without: append(h.avoided(random), futile...)}
+		l.moments = learned.Moments.due()
 	})
 	s, err := h.drawWith(l, h.state.Seed, n)
 	if err != nil || slices.Contains(futile, s.Workload.Name) && h.chooses("workload.name") {

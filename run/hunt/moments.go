@@ -82,8 +82,9 @@ func (all *moments) learn(dir history.RunDir) {
 	all.each(conditions, func(i int, m *moment) {
 		if c.Awaited[i].Saw != "" {
 			m.Struck++
-		} else {
-			m.Missed++
+		} else if m.Missed++; len(m.Causes) > 1 { // the cause whose turn it was makes room for another
+			turn := m.Struck % len(m.Causes)
+			m.Causes = slices.Delete(m.Causes, turn, turn+1)
 		}
 	})
 	for _, k := range c.Kinds {

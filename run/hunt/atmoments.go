@@ -1,0 +1,163 @@
+package hunt
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/nemesis"
+	"schism/run/internal/census"
+	"schism/scenario"
+)
+
+// The length of a run that strikes at moments.
+const (
+	momentsPerRun   = 4
+	usualWait       = 8 * time.Second // for a moment that may not depend on a fault
+	longestWait     = 30 * time.Second
+	longestProvoker = 40 * time.Second
+)
+
+// withMoments returns the scenario of the nth run, or nil if that does not strike at moments. One
+// run of each group does so while there are new ones, and later one of every other group.
+func (d *draft) withMoments(n int, kinds []nemesis.Kind) *scenario.Scenario {
+	if n%groupSize != groupSize-1 || d.base.Flat {
+		return nil
+	}
+	own := *d // what the other runs draw does not depend on this attempt
+	own.random = rand.New(rand.NewPCG(d.calm.Seed, 0))
+	w := own.writer(kinds)
+	due := d.lessons.moments.only(false)
+	calls := d.lessons.moments.only(true)
+	if len(calls) == 0 && n < 3*groupSize { // only a run on disks that can fail shows calls
+		calls = moments{{Kind: census.Kind{Call: "fsync *"}}}
+	}
+	if w.onDisks() && len(calls) > 0 && (len(due) == 0 || w.chance(75)) {
+		due = calls
+	}
+	if len(due) == 0 || due[0].Tried > 0 && n/groupSize%2 == 1 {
+		return nil
+	}
+	var steps []string
+	for _, m := range due[:min(len(due), momentsPerRun)] {
+		if step, ok := w.atMoment(m); ok && w.length < 2*enoughTime {
+			steps = append(steps, step, w.recovery(1))
+		}
+	}
+	if len(steps) == 0 {
+		return nil
+	}
+	one, _ := d.with("[" + w.inOrder(steps) + "]") // else the run has episodes
+	return one
+}
+
+// onDisks reports whether the run may have disks that can fail.
+func (w *writer) onDisks() bool {
+	return slices.ContainsFunc(w.ofDisks, func(k nemesis.Kind) bool { return w.has(k.Name) })
+}
+
+// atMoment writes steps that provoke a moment, wait for it, and strike.
+func (w *writer) atMoment(m *moment) (steps string, ok bool) {
+	w.episodes++
+	provoker, name := fmt.Sprintf("p%d", w.episodes), fmt.Sprintf("m%d", w.episodes)
+	cause, class := w.cause(m)
+	strike, ok := w.strikeAt(m, name, cause, class)
+	if !ok {
+		return "", false
+	}
+	within := w.waitFor(m, cause)
+	w.length += min(cause.Within, within) / 2
+	until := m.until()
+	if cause.Recovery { // the other nodes may do the same all the time
+		until = m.until(nemesis.Selector("nodes of " + provoker))
+	}
+	wait := fmt.Sprintf("until: %s, within: %v, name: %s", until, within, name)
+	switch fault := cause.Fault + ", name: " + provoker; {
+	case cause.Fault == "":
+		return "{" + wait + "}, " + strike, true
+	case cause.Lasted == 0:
+		return during(fault, "{"+wait+"}", strike), true
+	default:
+		lasted := min(cause.Lasted, longestProvoker)
+		w.length += lasted
+		return during(fault, fmt.Sprintf("{wait: %v}", lasted), "{"+wait+", end: "+provoker+"}", strike), true
+	}
+}
+
+// waitFor returns how long a step waits for a moment. A kind that does not only come in recoveries
+// may come from time to time, like a snapshot, and its cause may be chance. Each miss adds time.
+func (w *writer) waitFor(m *moment, c census.Cause) time.Duration {
+	within := c.Within + 3*w.beat + time.Second
+	if c.Recovery {
+		within += w.lessons.start.Round(time.Second)
+	}
+	if slices.ContainsFunc(m.Causes, func(c census.Cause) bool { return !c.Recovery }) {
+		within = max(within, usualWait)
+	}
+	return min(within*time.Duration(1+m.Missed), longestWait)
+}
+
+// cause chooses what is to provoke a moment: the causes that the run can have take turns. Its Fault
+// is empty if there is none. What came before the first fault may have been part of the first start,
+// so faults come first.
+func (w *writer) cause(m *moment) (c census.Cause, class nemesis.Class) {
+	var longest time.Duration
+	for i := range m.Causes {
+		c = m.Causes[(m.Struck+i)%len(m.Causes)]
+		longest = max(longest, c.Within)
+		name, rest, _ := strings.Cut(c.Fault, ":")
+		// These end as a kill does. Other faults that stop nodes let them exit at any time.
+		if c.Recovery || c.Lasted > 0 && (name == "full-disk" || name == "broken-disk") {
+			if name != "power-loss" || !w.has(name) {
+				name, c.Fault = "kill", "kill:"+rest
+			}
+		}
+		k := slices.IndexFunc(w.kinds, func(k nemesis.Kind) bool { return k.Name == name })
+		switch {
+		case k < 0 || excuses(name) || w.kinds[k].Form.Class == nemesis.Maintains || strings.HasSuffix(name, "clock"):
+		case w.kinds[k].Form.Class == nemesis.StopsNodes && c.Lasted == 0 && rest == " all": // nothing can come
+		default:
+			return c, w.kinds[k].Form.Class
+		}
+	}
+	return census.Cause{Within: longest}, 0
+}
+
+// strikeAt writes a fault for the moment with a name. It must be measurable inside a fault of
+// this class.
+func (w *writer) strikeAt(m *moment, name string, cause census.Cause, class nemesis.Class) (step string, ok bool) {
+	faults := []string{"kill", "kill", "power-loss", "power-loss", "torn-power-loss"}
+	if m.Call == "" && !strings.HasPrefix(cause.Fault, "pause:") {
+		faults = append(faults, "pause")
+	}
+	if m.Call == "" && class != nemesis.CutsLinks && class != nemesis.StrainsLinks {
+		faults = append(faults, "partition", "partition")
+	}
+	faults = slices.DeleteFunc(faults, func(f string) bool {
+		return !w.has(strings.TrimPrefix(f, "torn-")) || slices.Contains(w.base.Without, f) ||
+			slices.Contains(w.lessons.without, f)
+	})
+	if len(faults) == 0 {
+		return "", false
+	}
+	own := nemesis.Selector("nodes of " + name)
+	fault, nodes := pick(w.random, faults), []nemesis.Selector{own, own}
+	if class != nemesis.StopsNodes { // else some of the others may be down
+		if fault != "partition" && fault != "pause" {
+			nodes = append(nodes, nemesis.All) // so that no other node can repair the damage
+		}
+		if w.leads && m.Call == "" && class != nemesis.CutsLinks {
+			nodes = append(nodes, nemesis.Leader)
+		}
+	}
+	switch at := pick(w.random, nodes); fault {
+	case "partition":
+		return fmt.Sprintf("{partition: [%s, rest], for: %s}", at, w.spend(failover)), true
+	case "pause":
+		return fmt.Sprintf("{pause: %s, for: %s}", at, w.spend(failover)), true
+	default:
+		return fmt.Sprintf("{%s: %s, for: %s}", fault, at, w.spend(pick(w.random, []float64{unnoticed, 1}))), true
+	}
+}

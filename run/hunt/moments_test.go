@@ -1,0 +1,120 @@
+package hunt
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/history"
+	"schism/nemesis"
+	"schism/run/internal/census"
+)
+
+func learnFrom(t *testing.T, all *moments, c census.Census) {
+	t.Helper()
+	dir := t.TempDir()
+	text, _ := json.Marshal(c)
+	if err := os.WriteFile(filepath.Join(dir, "census.json"), text, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	all.learn(history.RunDir(dir))
+}
+
+// A hunt strikes at each kind, the rare ones first, after what has provoked it.
+func TestMoments_Schedules(t *testing.T) {
+	var all moments
+	shown := census.Census{Kinds: []*census.Kind{
+		{Line: `{"msg":"it's * (again)"}`, Count: 900, Causes: []census.Cause{{}}},
+		{Line: "elected *", Count: 5, Causes: []census.Cause{{Fault: "partition: [leader, rest]"}}},
+		{Line: "sending a snapshot", Count: 1, Causes: []census.Cause{{Fault: "pause: one", Lasted: 7 * time.Second}}},
+		{Call: "truncate wal/*", Count: 2,
+			Causes: []census.Cause{{Fault: "restart: one", Lasted: time.Second, Recovery: true}}},
+	}}
+	learnFrom(t, &all, shown)
+	learnFrom(t, &all, shown)
+	if got := all.due().only(false)[0].Line; got != "sending a snapshot" {
+		t.Errorf("%q is due first", got)
+	}
+	space, provoked := surveyed(t, store), make(map[string]bool)
+	for n := groupSize - 1; n < 12*groupSize; n += groupSize {
+		s, err := space.drawWith(lessons{moments: all.due()}, 1, n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all.plan(s)
+		var came census.Census
+		s.Nemesis.Each(func(step *nemesis.Step) {
+			if until := step.Until.String(); strings.HasPrefix(until, "{") {
+				came.Awaited = append(came.Awaited, history.Moment{Until: until, Saw: "it"})
+			}
+			if len(step.Meanwhile) > 0 {
+				provoked[fmt.Sprint(step.Fault, step.Meanwhile[:min(2, len(step.Meanwhile)-1)])] = true
+			}
+		})
+		learnFrom(t, &all, came)
+	}
+	for _, m := range all {
+		if m.Struck == 0 || m.Struck != m.Tried {
+			t.Errorf("%s: tried %d times, struck %d times", m.until(), m.Tried, m.Struck)
+		}
+	}
+	for _, want := range []string{"partition: [leader, rest] [until: {log: elected,",
+		"pause: one [wait 7s end: p", "until: {after: truncate, files: wal/*, at: nodes of p"} {
+		if !strings.Contains(fmt.Sprint(provoked), want) {
+			t.Errorf("no schedule has %q: %v", want, provoked)
+		}
+	}
+}
+
+func TestMoments_Bounded(t *testing.T) {
+	var all moments
+	usual := &census.Kind{Line: "usual", Count: 1}
+	for run := range 4 {
+		kinds := []*census.Kind{usual}
+		for i := range mostMoments / 2 {
+			kinds = append(kinds, &census.Kind{Line: fmt.Sprint("noise ", run, i), Count: 1})
+		}
+		learnFrom(t, &all, census.Census{Kinds: kinds})
+	}
+	if len(all) != mostMoments || all.due()[0].Line != "usual" {
+		t.Errorf("%d moments, and %q is due first", len(all), all.due()[0].Line)
+	}
+}
+
+// A moment stays without the fault around it, and goes with the fault that strikes at it.
+func TestFewerFaults_Moments(t *testing.T) {
+	now, err := compact([]byte(`
+name: found
+workload: {duration: 1m}
+nemesis:
+  - sequence:
+      - kill: n1
+        name: p
+        meanwhile:
+          - {until: {log: up, at: nodes of p}, within: 1s, end: p, name: m}
+          - {pause: nodes of m, for: 1s}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for c := range apply(now, fewerFaults) {
+		var left []string
+		c.s.Nemesis.Each(func(step *nemesis.Step) { left = append(left, step.String()) })
+		got = append(got, strings.Join(left, "; "))
+	}
+	for _, want := range []string{
+		"until: {log: up, at: n1}, within 1s, name: m; pause: nodes of m, for 1s",
+		"kill: n1, name: p, meanwhile:; end: p",
+		"kill: n1, name: p, meanwhile:; end: p; pause: one, for 1s",
+	} {
+		if !slices.Contains(got, want) {
+			t.Errorf("%q is not among\n%s", want, strings.Join(got, "\n"))
+		}
+	}
+}
