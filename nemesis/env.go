@@ -56,6 +56,8 @@ type Env struct {
 	Written func() bool
 	// Layout says what the nodes are for.
 	Layout history.Layout
+	// Startup is how long the cluster needed to start. A node that is restarted may need that again.
+	Startup time.Duration
 
 	impairing  impairments
 	cuts       ledger[cluster.Link]

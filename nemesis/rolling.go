@@ -15,7 +15,7 @@ import (
 )
 
 // backBound limits how long a restarted node may take to come back before the next one is
-// restarted.
+// restarted. It also gets twice the time that the cluster needed to start.
 const backBound = 15 * time.Second
 
 // hinderedBound is how long a restarted node runs before the next restart, if a fault around the
@@ -125,7 +125,7 @@ func (r *rolling) down(ctx context.Context, e *Env, k *killNodes) error {
 
 // back starts a node and waits until it takes part again, even if the run ends in the meantime.
 func (r *rolling) back(ctx context.Context, e *Env, k *killNodes) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), backBound)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), backBound+2*e.Startup)
 	defer cancel()
 	began := time.Now()
 	r.held = false

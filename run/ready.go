@@ -28,7 +28,12 @@ func (r *run) ready(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the cluster did not become ready: %w; the nodes' logs are in %s/nodes", err, r.dir)
 	}
-	r.log.Printf("%s, %v after the start of the cluster", state, time.Since(r.began).Round(time.Millisecond))
+	took := time.Since(r.began).Round(time.Millisecond)
+	r.log.Printf("%s, %v after the start of the cluster", state, took)
+	if r.o.Started != nil {
+		took = r.o.Started(took)
+	}
+	r.bounds.startup, r.bounds.recover = took, max(r.bounds.recover, 2*took) // a restart may be as slow
 	return nil
 }
 

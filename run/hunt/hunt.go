@@ -96,6 +96,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o.Out = dir
 	if on != nil {
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
+		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
 		h.locked(func() { o.StopOnAnomaly = len(h.state.Findings)+len(h.state.Ignore) == 0 })
 	}
 	outcome, err := run.Run(ctx, s, o)
@@ -103,6 +104,16 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		return nil, err
 	}
 	return outcome.Result, nil
+}
+
+// started notes how long a cluster needed to become ready, and returns how long a new one needs.
+func (h *hunt) started(took time.Duration, isNew bool) time.Duration {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if isNew {
+		h.state.Learned.Startup = took
+	}
+	return h.state.Learned.Startup
 }
 
 func (h *hunt) run(ctx context.Context, state *State) error {

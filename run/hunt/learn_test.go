@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -11,7 +12,9 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/cluster"
 	"schism/history"
+	"schism/run/internal/memory"
 	"schism/scenario"
 )
 
@@ -68,6 +71,54 @@ func TestHunt_RunDoesNotEnd(t *testing.T) {
 		}
 		if !exists(history.RunDir(h.runDir(1)).Log()) || !strings.Contains(state.Doubt(), "runs/1/schism.log") {
 			t.Errorf("the run is gone, or not named: %s", state.Doubt())
+		}
+	})
+}
+
+// sluggish is a cluster whose nodes need 40 s to start.
+type sluggish struct{ *memory.Cluster }
+
+const sluggishStart = 40 * time.Second
+
+func (c sluggish) StartNode(ctx context.Context, node string) error {
+	c.Hang(node)
+	time.AfterFunc(sluggishStart, func() { c.Wake(node) })
+	return c.Cluster.StartNode(ctx, node)
+}
+
+// A restarted node gets as long as the cluster needed to start, also in a later run on that cluster.
+// The next scenarios wait longer for a leader.
+func TestHunt_SlowStart(t *testing.T) {
+	const text = `
+name: slow
+cluster: {runtime: process, system: memory, nodes: 3}
+workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write: 1}, duration: 2m, stop: after-faults}
+`
+	in := surveyed(t, text)
+	synctest.Test(t, func(t *testing.T) {
+		h := &hunt{space: in, o: options(t, 1), state: &State{Seed: 1}}
+		h.o.Run.Binary = "unused"
+		on := &reuse{dir: h.path("cluster")}
+		on.instead = func(ctx context.Context, r cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+			time.Sleep(sluggishStart)
+			c, err := memory.Start(ctx, r, spec)
+			return sluggish{c.(*memory.Cluster)}, err
+		}
+		for n, fault := range []string{"pause: n3, for: 1s", "rolling-restart: n3"} {
+			s, err := scenario.Parse("", []byte(text+"nemesis: [{at: 2s, "+fault+"}]"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if r, err := h.playWhole(t.Context(), s, h.runDir(n), on); err != nil || r.Verdict != checker.Valid {
+				t.Errorf("%s: %v, %+v", fault, err, r)
+			}
+		}
+		next, err := h.choose(1)
+		if err = errors.Join(err, on.end(t.Context())); err != nil {
+			t.Fatal(err)
+		}
+		if steps := fmt.Sprint(next.Nemesis); !strings.Contains(steps, "until: leader, within 1m2") {
+			t.Errorf("the next run has the steps %s", steps)
 		}
 	})
 }
