@@ -40,7 +40,8 @@ func (r *run) tryPadding(ctx context.Context) error {
 	return nil
 }
 
-// storePadded writes a plain value to find a node that serves, then a padded one, and reads that.
+// storePadded writes a plain value to find a node that serves, then a padded one, and reads and
+// compares that.
 func (r *run) storePadded(ctx context.Context) error {
 	const (
 		padded = 64
@@ -68,6 +69,9 @@ func (r *run) storePadded(ctx context.Context) error {
 			}
 			if got := history.Text(a.Value); err == nil && got != "2" {
 				err = fmt.Errorf("it wrote 2 with spaces after it, and read %.40s", got)
+			}
+			if err == nil && r.s.Workload.Mix.CAS > 0 { // a store that trims what it writes finds a mismatch
+				_, err = do(history.CAS, history.Pair(history.Int(2), history.Int(3)), padded)
 			}
 			failed++
 		}

@@ -16,6 +16,7 @@ import (
 type oneValue struct {
 	heard
 	numbers bool // it stores 0 in the place of a string
+	trims   bool // so no cas finds a padded value
 	value   history.Value
 }
 
@@ -24,6 +25,9 @@ func (*oneValue) MayRejectPadding()                   {}
 func (o *oneValue) Dial(cluster.Node) workload.Client { return o }
 
 func (o *oneValue) Do(_ context.Context, op workload.Op) workload.Answer {
+	if op.F == history.CAS && o.trims {
+		return workload.Answer{Kind: history.Fail, Error: history.Mismatch}
+	}
 	if op.F == history.Write {
 		if o.value = op.Quoted().Value; o.numbers && o.value[0] == '"' {
 			o.value = history.Int(0)
@@ -35,17 +39,18 @@ func (o *oneValue) Do(_ context.Context, op workload.Op) workload.Answer {
 // The system must not be blamed for a client that knows only numbers.
 func TestTryPadding(t *testing.T) {
 	for name, c := range map[string]struct {
-		numbers        bool
+		numbers, trims bool
 		exact, largest int
 		size           int
 		err            string
 	}{
-		"it stores strings":       {false, 0, 1000, 1000, ""},
-		"mixed sizes stay small":  {true, 0, 1000, 0, ""},
-		"an exact size is needed": {true, 1000, 0, 1000, "it wrote 2 with spaces after it, and read 0"},
+		"it stores strings":       {false, false, 0, 1000, 1000, ""},
+		"mixed sizes stay small":  {true, false, 0, 1000, 0, ""},
+		"it trims strings":        {false, true, 0, 1000, 0, ""},
+		"an exact size is needed": {true, false, 1000, 0, 1000, "it wrote 2 with spaces after it, and read 0"},
 	} {
 		virtually(t, name, func(t *testing.T) {
-			s, driver := scenario.Defaults(), &oneValue{numbers: c.numbers}
+			s, driver := scenario.Defaults(), &oneValue{numbers: c.numbers, trims: c.trims}
 			s.Client.Options, s.Workload.ValueSize, s.Workload.LargestValue = driver, c.exact, c.largest
 			log, err := openLog(t.TempDir()+"/log", nil)
 			if err != nil {

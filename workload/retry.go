@@ -204,7 +204,7 @@ type attempts struct {
 // add adds an attempt, and reports whether no further attempt is needed.
 func (t *attempts) add(a Answer, node string) (settled bool) {
 	t.n++
-	a.Node = node
+	a.Node = cmp.Or(a.Node, node) // the client may have followed a redirect
 	t.last = a
 	if a.Kind == history.Info && t.unknown == nil {
 		t.unknown = &a

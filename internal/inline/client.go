@@ -55,6 +55,10 @@ func (s *session) tick() int64 {
 
 // prepare returns the request for an operation, and the data of its templates.
 func (s *session) prepare(op workload.Op) (*operation, *data, error) {
+	if word, ok := argument(op.Value).(string); ok {
+		s.written.Store(word, true)
+	}
+	op = op.Quoted()
 	name, d := op.F, &data{Key: op.Key, Value: argument(op.Value), Now: s.tick()}
 	if op.F == history.CAS {
 		from, to, err := history.SplitPair(op.Value)
@@ -64,9 +68,6 @@ func (s *session) prepare(op workload.Op) (*operation, *data, error) {
 		if d.From, d.Value = argument(from), argument(to); d.From == nil && s.Create != nil {
 			name = create
 		}
-	}
-	if word, ok := d.Value.(string); ok {
-		s.written.Store(word, true)
 	}
 	if s.operations[name] == nil {
 		return nil, nil, fmt.Errorf("the scenario has no request for %s", name)
@@ -157,7 +158,7 @@ func (c *client) attempt(
 	if c.Reconnect {
 		defer conn.close()
 	}
-	if o.fail.match(a) || c.isRedirect(a) {
+	if o.fail.refuse(a) || c.isRedirect(a) {
 		return workload.Answer{Kind: history.Fail, Error: "refused: " + a.String()}, a
 	}
 	result, understood := c.interpret(op, o, a)

@@ -121,6 +121,7 @@ func TestClient_Answers(t *testing.T) {
 	}{
 		{read, `absent: 404`, 200, "12\r\n", "ok 12"},
 		{read, `absent: 404`, 200, `"12"`, "ok 12"},
+		{read, `absent: 404`, 200, `"12   "`, "ok 12"},
 		{read, `absent: 404`, 200, `12.0`, "ok 12"},
 		{read, `absent: 404`, 404, `{"error":"no key"}`, "ok null"},
 		{read, `absent: 404`, 200, "", "fail " + undescribed + "200"},
@@ -157,6 +158,10 @@ func TestClient_Answers(t *testing.T) {
 		{write, `ok: 200`, 200, "Error: timeout", "info " + undescribed + "200 Error: timeout"},
 		{write, `ok: 200`, 200, `{"error":""}`, "ok 7"},
 		{write, `ok: 200, fail: /not the leader/`, 200, "n1 is not the leader", "fail refused: 200 n1 is not the leader"},
+		{write, `ok: 200, fail: 5xx`, 503, "no leader", "fail refused: 503 no leader"},
+		{write, `ok: 200, fail: 5xx`, 503, "Timed out", "info " + undescribed + "503 Timed out"},
+		{write, `ok: 200, fail: 5xx`, 504, "", "info " + undescribed + "504"},
+		{write, `ok: 200, fail: /enqueue timeout/`, 503, "enqueue timeout", "fail refused: 503 enqueue timeout"},
 		{write, `ok: 200`, 307, "", "info " + undescribed + "307"},
 		{cas, `ok: .done == true, mismatch: .done == null`, 200, `{"done":true}`, "ok [7,8]"},
 		{cas, `ok: .done == true, mismatch: .done == null`, 200, `{}`, "fail mismatch"},
@@ -201,6 +206,9 @@ func TestClient_Escapes(t *testing.T) {
 	}
 	c := dial(t, `write: {send: "PUT {{.Key}} {{.Value}}", ok: OK}`, "127.0.0.1:1")
 	expect(t, c, op, `fail not sent: "a/b c\"&" can only stand in a line between double quotes`)
+	padded := write
+	padded.Size = 4
+	expect(t, c, padded, `fail not sent: "7 " can only stand in a line between double quotes`)
 }
 
 func TestClient_CASWithoutValue(t *testing.T) {

@@ -40,6 +40,7 @@ func (c Conditions) MarshalYAML() (any, error) {
 
 // condition is one of Conditions: `404 and /no such key/`.
 type condition struct {
+	source string
 	status string // "404" or "4xx"; empty: it names none
 	terms  []func(*answer) bool
 	// exact is true if a term requires some content. Other conditions also hold for answers that
@@ -62,6 +63,7 @@ var (
 )
 
 func newCondition(source string, http bool) (c condition, err error) {
+	c.source = source
 	for rest := strings.TrimSpace(source); ; {
 		var m []string
 		if m = statusTerm.FindStringSubmatch(rest); m != nil && http && c.status == "" {
@@ -144,6 +146,20 @@ func (c condition) holds(a *answer) bool {
 func (all conditions) match(a *answer) bool {
 	for _, c := range all {
 		if c.holds(a) {
+			return true
+		}
+	}
+	return false
+}
+
+// uncertain matches the usual ways to say that an operation may still take effect.
+var uncertain = regexp.MustCompile(`(?i)^50[24]\b|timed? ?-?out|deadline|leadership lost|lost leadership`)
+
+// refuse is match for conditions of a refusal. A wide one, such as 5xx or /error/, does not hold for
+// a time-out, unless it names that.
+func (all conditions) refuse(a *answer) bool {
+	for _, c := range all {
+		if c.holds(a) && (!uncertain.MatchString(strconv.Itoa(a.status)+" "+a.text) || uncertain.MatchString(c.source)) {
 			return true
 		}
 	}

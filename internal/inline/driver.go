@@ -92,6 +92,14 @@ func (d *Driver) Operations() clients.Operations {
 	return clients.Only(slices.Collect(maps.Keys(d.described())))
 }
 
+var _ clients.UserSizer = (*Driver)(nil)
+
+// StoresPadding says that large values are strings with spaces after the number.
+func (*Driver) StoresPadding() {}
+
+// MayRejectPadding says that a request may have room only for a number.
+func (*Driver) MayRejectPadding() {}
+
 // String describes the client in a few words.
 func (d *Driver) String() string {
 	return "requests in the scenario: " + strings.Join(slices.Sorted(maps.Keys(d.described())), ", ")

@@ -20,7 +20,7 @@ func (known words) element(v any) (value history.Value, ok bool) {
 	if !ok {
 		return nil, false
 	}
-	text = unquote(strings.TrimSpace(text))
+	text = strings.TrimSpace(unquote(text))
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return history.Int(n), true
 	}

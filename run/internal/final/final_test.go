@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/history"
+	"schism/internal/trial"
 	"schism/run/internal/observer"
 	"schism/systems"
 )
@@ -75,5 +77,30 @@ func TestReader_NodesDisagree(t *testing.T) {
 	}
 	if len(*incidents) != 1 || !strings.Contains((*incidents)[0].What, "n2 is 7 entries behind") {
 		t.Errorf("incidents: %v", *incidents)
+	}
+}
+
+// holding is a system whose nodes hold one key.
+type holding struct {
+	systems.Leader
+	key string
+}
+
+func (h holding) State(context.Context, cluster.Node) (history.FinalState, error) {
+	return history.FinalState{State: map[string]history.Value{h.key: history.Int(1)}}, nil
+}
+
+// A state with other keys is no proof of lost writes. One with only the keys of trials is.
+func TestReader_ForeignState(t *testing.T) {
+	for key, want := range map[string]struct {
+		ok   bool
+		keys int
+	}{"x": {true, 1}, "/x": {false, 1}, trial.Key(time.Now()): {true, 0}} {
+		r, _ := unready(t)
+		r.Recorder, r.Keys = Unrecorded{}, []string{"x", "y"}
+		state, ok, err := r.finalState(t.Context(), holding{key: key}, 0, "n1", 0)
+		if err != nil || ok != want.ok || len(state.State) != want.keys {
+			t.Errorf("%s: got %v, %v, %v", key, state, ok, err)
+		}
 	}
 }
