@@ -29,19 +29,27 @@ func (d *draft) withTheme(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	if n%groupSize != 0 || turn < 0 || d.base.Flat {
 		return nil
 	}
-	own := *d
-	w := own.writer(slices.DeleteFunc(slices.Clone(kinds), func(k nemesis.Kind) bool { return excuses(k.Name) }))
-	if d.calm.ElectionTimeout() == 0 { // these runs need a failover, so they assume a slow one
-		w.beat = max(w.beat, time.Second)
+	kinds = slices.DeleteFunc(slices.Clone(kinds), func(k nemesis.Kind) bool { return excuses(k.Name) })
+	for range themeDraws {
+		own := *d
+		w := own.writer(kinds)
+		if d.calm.ElectionTimeout() == 0 { // these runs need a failover, so they assume a slow one
+			w.beat = max(w.beat, time.Second)
+		}
+		w.round = turn / len(themes)
+		steps := themes[turn%len(themes)](w)
+		if len(steps) == 0 {
+			break
+		}
+		if one, err := own.with("[" + w.inOrder(steps) + "]"); err == nil {
+			return one
+		}
 	}
-	w.round = turn / len(themes)
-	steps := themes[turn%len(themes)](w)
-	if len(steps) == 0 {
-		return nil
-	}
-	one, _ := own.with("[" + w.inOrder(steps) + "]") // else the run has episodes
-	return one
+	return nil
 }
+
+// themeDraws limits how often a theme is drawn until it fits: a ring needs four nodes, for example.
+const themeDraws = 10
 
 // has reports whether the run can have a kind of fault.
 func (w *writer) has(name string) bool {
