@@ -29,33 +29,29 @@ func (d *draft) withMoments(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	own := *d // what the other runs draw does not depend on this attempt
 	own.random = rand.New(rand.NewPCG(d.calm.Seed, 0))
 	w := own.writer(kinds)
-	due := d.lessons.moments.only(false)
-	calls := d.lessons.moments.only(true)
+	due, calls := d.lessons.moments.only(false), d.lessons.moments.only(true)
 	if len(calls) == 0 && n < 3*groupSize { // only a run on disks that can fail shows calls
 		calls = moments{{Kind: census.Kind{Call: "fsync *"}}}
 	}
-	if w.onDisks() && len(calls) > 0 && (len(due) == 0 || w.chance(75)) {
-		due = calls
+	disks := len(d.ofDisks) > 0 && !d.diskless.Load()
+	if disks && len(calls) > 0 && (len(due) == 0 || calls[0].Tried == 0 || w.chance(50)) {
+		due, w.kinds = calls, slices.Concat(kinds, d.ofDisks)
 	}
 	if len(due) == 0 || due[0].Tried > 0 && n/groupSize%2 == 1 {
 		return nil
 	}
 	var steps []string
 	for _, m := range due[:min(len(due), momentsPerRun)] {
-		if step, ok := w.atMoment(m); ok && w.length < 2*enoughTime {
+		if step, ok := w.atMoment(m); ok && w.length < 3*enoughTime {
 			steps = append(steps, step, w.recovery(1))
 		}
 	}
 	if len(steps) == 0 {
 		return nil
 	}
-	one, _ := d.with("[" + w.inOrder(steps) + "]") // else the run has episodes
+	w.writeOnce(30)                                  // or later writes cover what a crash has lost
+	one, _ := own.with("[" + w.inOrder(steps) + "]") // else the run has episodes
 	return one
-}
-
-// onDisks reports whether the run may have disks that can fail.
-func (w *writer) onDisks() bool {
-	return slices.ContainsFunc(w.ofDisks, func(k nemesis.Kind) bool { return w.has(k.Name) })
 }
 
 // atMoment writes steps that provoke a moment, wait for it, and strike.
@@ -100,29 +96,60 @@ func (w *writer) waitFor(m *moment, c census.Cause) time.Duration {
 }
 
 // cause chooses what is to provoke a moment: the causes that the run can have take turns. Its Fault
-// is empty if there is none. What came before the first fault may have been part of the first start,
-// so faults come first.
-func (w *writer) cause(m *moment) (c census.Cause, class nemesis.Class) {
+// is empty if there is none. What came without a fault may have been part of the first start, so
+// faults come first.
+func (w *writer) cause(m *moment) (census.Cause, nemesis.Class) {
 	var longest time.Duration
 	for i := range m.Causes {
-		c = m.Causes[(m.Struck+i)%len(m.Causes)]
+		c := m.Causes[(m.Struck+i)%len(m.Causes)]
 		longest = max(longest, c.Within)
-		name, rest, _ := strings.Cut(c.Fault, ":")
-		// These end as a kill does. Other faults that stop nodes let them exit at any time.
-		if c.Recovery || c.Lasted > 0 && (name == "full-disk" || name == "broken-disk") {
-			if name != "power-loss" || !w.has(name) {
-				name, c.Fault = "kill", "kill:"+rest
-			}
+		name, nodes, _ := strings.Cut(c.Fault, ":")
+		if name == "power-loss" && !w.may(name) {
+			name, c.Fault = "kill", "kill:"+nodes
 		}
-		k := slices.IndexFunc(w.kinds, func(k nemesis.Kind) bool { return k.Name == name })
-		switch {
-		case k < 0 || excuses(name) || w.kinds[k].Form.Class == nemesis.Maintains || strings.HasSuffix(name, "clock"):
-		case w.kinds[k].Form.Class == nemesis.StopsNodes && c.Lasted == 0 && rest == " all": // nothing can come
-		default:
-			return c, w.kinds[k].Form.Class
+		if w.may(name) {
+			return c, classOf(name)
 		}
 	}
 	return census.Cause{Within: longest}, 0
+}
+
+// may reports whether the run can have a kind of fault, and is not to leave it out.
+func (w *writer) may(name string) bool {
+	return w.has(strings.TrimPrefix(name, "torn-")) && !slices.Contains(w.base.Without, name) &&
+		!slices.Contains(w.lessons.without, name)
+}
+
+func classOf(name string) nemesis.Class {
+	for _, k := range nemesis.Kinds() {
+		if k.Name == name {
+			return k.Form.Class
+		}
+	}
+	return 0
+}
+
+// provokers returns the causes in a form that a run can repeat around a strike. Other faults count
+// as none. It leaves out those that cannot be repeated, such as a broken disk, which ends its node.
+func provokers(causes []census.Cause) (all []census.Cause) {
+	for _, c := range causes {
+		name, nodes, _ := strings.Cut(c.Fault, ":")
+		class, disk := classOf(name), name == "full-disk" || name == "broken-disk"
+		switch {
+		case c.Lasted == 0 && (disk || nodes == " all" && (class == nemesis.StopsNodes || name == "torn-power-loss")):
+			continue
+		case name == "torn-power-loss":
+			c.Fault = "power-loss:" + nodes
+		case disk: // it ends as a kill does
+			c.Fault = "kill:" + nodes
+		case strings.HasSuffix(name, "restart"):
+			c.Fault, c.Lasted = "kill: one", 100*time.Millisecond
+		case class == 0 || class == nemesis.Maintains || class == nemesis.StrainsNodes:
+			c = census.Cause{Within: c.Within}
+		}
+		all = append(all, c)
+	}
+	return all
 }
 
 // strikeAt writes a fault for the moment with a name. It must be measurable inside a fault of
@@ -132,13 +159,10 @@ func (w *writer) strikeAt(m *moment, name string, cause census.Cause, class neme
 	if m.Call == "" && !strings.HasPrefix(cause.Fault, "pause:") {
 		faults = append(faults, "pause")
 	}
-	if m.Call == "" && class != nemesis.CutsLinks && class != nemesis.StrainsLinks {
+	if m.Call == "" && class != nemesis.CutsLinks && class != nemesis.StrainsLinks && len(w.calm.Nodes()) > 1 {
 		faults = append(faults, "partition", "partition")
 	}
-	faults = slices.DeleteFunc(faults, func(f string) bool {
-		return !w.has(strings.TrimPrefix(f, "torn-")) || slices.Contains(w.base.Without, f) ||
-			slices.Contains(w.lessons.without, f)
-	})
+	faults = slices.DeleteFunc(faults, func(f string) bool { return !w.may(f) })
 	if len(faults) == 0 {
 		return "", false
 	}

@@ -103,7 +103,7 @@ func (all *moments) add(k *census.Kind, after bool) {
 		i, *all = len(*all), append(*all, &moment{Kind: census.Kind{Line: k.Line, Call: k.Call}, After: after})
 	}
 	(*all)[i].Runs++
-	(*all)[i].Add(k.Count, k.Causes...)
+	(*all)[i].Add(k.Count, provokers(k.Causes)...)
 }
 
 // makeRoom reports whether there is room for another call, or another line. It may forget one that
@@ -125,13 +125,15 @@ func (all moments) only(calls bool) moments {
 	return slices.DeleteFunc(slices.Clone(all), func(m *moment) bool { return (m.Call != "") != calls })
 }
 
-// due returns copies of all moments, in the order in which the hunt should strike at them: those
-// that it has tried least, and of these the rare ones. One that may not come again waits longer.
+// due returns copies of the moments that the hunt can provoke, in the order in which it should strike
+// at them: those that it has tried least, and of these the rare ones. A line that may not come again
+// waits longer.
 func (all moments) due() (due moments) {
 	for _, m := range all {
 		own := *m
-		own.Causes = slices.Clone(m.Causes)
-		due = append(due, &own)
+		if own.Causes = slices.Clone(m.Causes); len(own.Causes) > 0 {
+			due = append(due, &own)
+		}
 	}
 	turn := func(m *moment) int {
 		if m.Runs == 1 && m.Call == "" {

@@ -37,6 +37,8 @@ func TestMoments_Schedules(t *testing.T) {
 	}}
 	learnFrom(t, &all, shown)
 	learnFrom(t, &all, shown)
+	learnFrom(t, &all, census.Census{Kinds: []*census.Kind{
+		{Line: "no space", Causes: []census.Cause{{Fault: "full-disk: one"}}}}})
 	if got := all.due().only(false)[0].Line; got != "sending a snapshot" {
 		t.Errorf("%q is due first", got)
 	}
@@ -59,7 +61,7 @@ func TestMoments_Schedules(t *testing.T) {
 		learnFrom(t, &all, came)
 	}
 	for _, m := range all {
-		if m.Struck == 0 || m.Struck != m.Tried {
+		if (m.Struck == 0) != (m.Line == "no space") || m.Struck != m.Tried {
 			t.Errorf("%s: tried %d times, struck %d times", m.until(), m.Tried, m.Struck)
 		}
 	}
@@ -73,11 +75,11 @@ func TestMoments_Schedules(t *testing.T) {
 
 func TestMoments_Bounded(t *testing.T) {
 	var all moments
-	usual := &census.Kind{Line: "usual", Count: 1}
+	usual := &census.Kind{Line: "usual", Count: 1, Causes: []census.Cause{{}}}
 	for run := range 4 {
 		kinds := []*census.Kind{usual}
 		for i := range mostMoments / 2 {
-			kinds = append(kinds, &census.Kind{Line: fmt.Sprint("noise ", run, i), Count: 1})
+			kinds = append(kinds, &census.Kind{Line: fmt.Sprint("noise ", run, i), Count: 1, Causes: usual.Causes})
 		}
 		learnFrom(t, &all, census.Census{Kinds: kinds})
 	}
