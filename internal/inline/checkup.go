@@ -24,7 +24,9 @@ type Checkup struct {
 	// unsure is true if an operation was refused or had no answer. The node may not lead, or the
 	// cluster may not be ready.
 	unsure bool
-	last   string // the last answer that was wrong
+	last   string      // the last answer that was wrong
+	first  trial.Trial // it uses the key before any write
+	apart  bool        // the answers of one node are right, but another node lacks its writes
 }
 
 // Checkup sends the request setup and each kind of operation of the mix, with keys that no workload
@@ -52,6 +54,10 @@ func (s *session) Setup(ctx context.Context, nodes []cluster.Node) error {
 	c := s.checkup(ctx, nodes, trialTimeout, trialsTime)
 	if c.Wrong == 0 || ctx.Err() != nil {
 		return ctx.Err()
+	}
+	if c.apart {
+		return fmt.Errorf("the nodes do not share their data, even without faults:\n\n%s\n"+
+			"  if the scenario is right, add check: false under client", c.Transcript)
 	}
 	return fmt.Errorf("the requests of the client get wrong answers, even without faults:\n\n%s\n"+
 		"  correct them under client; if the system is wrong and they are right, add check: false there", c.Transcript)
@@ -93,7 +99,10 @@ func (s *session) checkup(ctx context.Context, nodes []cluster.Node, timeout, wi
 	for round, end := 0, time.Now().Add(within); ; round++ {
 		for _, n := range nodes {
 			c := s.try(ctx, n, timeout, time.Duration(min(round, 2))*s.lag/2)
-			if c.Wrong == 0 || round >= 2 && !c.unsure {
+			if c.Wrong == 0 {
+				return s.oneCluster(ctx, c, nodes, timeout, within)
+			}
+			if round >= 2 && !c.unsure {
 				return c
 			}
 			if c.right >= best.right {
@@ -114,7 +123,9 @@ func (s *session) try(ctx context.Context, n cluster.Node, timeout, pause time.D
 	c.transcript = &out
 	time.Sleep(time.Millisecond) // the time names the keys
 	now, spoilt := time.Now(), false
-	for _, t := range trial.All(workload.Kind{Model: s.Model, Mix: s.Mix}, trial.Key(now), now) {
+	trials := trial.All(workload.Kind{Model: s.Model, Mix: s.Mix}, trial.Key(now), now)
+	result.first = trials[0]
+	for _, t := range trials {
 		if t.Then && spoilt {
 			continue
 		}
@@ -124,6 +135,9 @@ func (s *session) try(ctx context.Context, n cluster.Node, timeout, pause time.D
 		cancel()
 		fmt.Fprintf(&out, "  %s\n", inWords(t.Op, a))
 		err := t.Judge(a)
+		if err != nil && strings.HasPrefix(a.Error, "unexpected answer") {
+			err = errors.New("say in the scenario what this answer means: with ok, value, absent or fail")
+		}
 		switch spoilt = err != nil; {
 		case err == nil:
 			result.right++

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"schism/clients"
 	"schism/cluster"
@@ -65,5 +66,22 @@ fail: NO
 				t.Errorf("got %v, want %q", err, c.want)
 			}
 		})
+	}
+}
+
+// Two stores that do not know each other would look like one that loses writes.
+func TestCheckup_NodesApart(t *testing.T) {
+	d, err := describe(`{read: {send: "GET {{.Key}}", absent: ""}, write: {send: "PUT {{.Key}} {{.Value}}", ok: /DONE/}}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.Model, d.Mix = history.ModelCASRegister, map[string]int{history.Read: 1, history.Write: 1}
+	store := serveStore(t)
+	for second, apart := range map[string]bool{store: false, serveStore(t): true} {
+		n1 := first(store, second)
+		c := d.compile(nil).checkup(t.Context(), []cluster.Node{n1, {Name: "n2", Cluster: n1.Cluster}}, time.Minute, 0)
+		if (c.Wrong > 0) != apart || strings.Contains(c.Transcript, "n2 still has no value") != apart {
+			t.Errorf("apart: %v, but %d mistakes in\n%s", apart, c.Wrong, c.Transcript)
+		}
 	}
 }
