@@ -15,6 +15,7 @@ import (
 	"schism/clients/exec"
 	"schism/cluster"
 	"schism/configs/strictyaml"
+	"schism/history"
 	"schism/internal/inline"
 	"schism/internal/waiting"
 	"schism/run"
@@ -175,6 +176,9 @@ func report(cmd *cobra.Command, c *exec.Checkup, wrong int, err error, absent st
 		fmt.Fprintf(out, "\nNot checked to the end: %s.\n", absent)
 	default:
 		fmt.Fprintf(out, "\nThe %s is not ready for a run; mistakes found: %d.\n", client, wrong)
+		if c.Driver != nil && c.Served() && c.Workload.Mix[history.CAS] > 0 {
+			fmt.Fprintln(out, "If the store has no cas, add operations: [read, write] to the client in the scenario.")
+		}
 	}
 	return exitStatus(1)
 }
