@@ -17,6 +17,8 @@ type oneValue struct {
 	heard
 	numbers bool // it stores 0 in the place of a string
 	trims   bool // so no cas finds a padded value
+	splits  bool // it answers a long request twice
+	extra   bool // such an answer is waiting
 	value   history.Value
 }
 
@@ -25,6 +27,11 @@ func (*oneValue) MayRejectPadding()                   {}
 func (o *oneValue) Dial(cluster.Node) workload.Client { return o }
 
 func (o *oneValue) Do(_ context.Context, op workload.Op) workload.Answer {
+	if o.extra {
+		o.extra = false
+		return workload.Answer{Kind: history.Fail, Error: "unknown command"}
+	}
+	o.extra = o.splits && op.Size > 4096
 	if op.F == history.CAS && o.trims {
 		return workload.Answer{Kind: history.Fail, Error: history.Mismatch}
 	}
@@ -39,18 +46,19 @@ func (o *oneValue) Do(_ context.Context, op workload.Op) workload.Answer {
 // The system must not be blamed for a client that knows only numbers.
 func TestTryPadding(t *testing.T) {
 	for name, c := range map[string]struct {
-		numbers, trims bool
+		client         oneValue
 		exact, largest int
 		size           int
 		err            string
 	}{
-		"it stores strings":       {false, false, 0, 1000, 1000, ""},
-		"mixed sizes stay small":  {true, false, 0, 1000, 0, ""},
-		"it trims strings":        {false, true, 0, 1000, 0, ""},
-		"an exact size is needed": {true, false, 1000, 0, 1000, "it wrote 2 with spaces after it, and read 0"},
+		"it stores strings":       {oneValue{}, 0, 1000, 1000, ""},
+		"mixed sizes stay small":  {oneValue{numbers: true}, 0, 1000, 0, ""},
+		"long requests are split": {oneValue{splits: true}, 0, 1000, 0, ""},
+		"it trims strings":        {oneValue{trims: true}, 0, 1000, 0, ""},
+		"an exact size is needed": {oneValue{numbers: true}, 1000, 0, 1000, "it wrote 2, and read 0"},
 	} {
 		virtually(t, name, func(t *testing.T) {
-			s, driver := scenario.Defaults(), &oneValue{numbers: c.numbers, trims: c.trims}
+			s, driver := scenario.Defaults(), &c.client
 			s.Client.Options, s.Workload.ValueSize, s.Workload.LargestValue = driver, c.exact, c.largest
 			log, err := openLog(t.TempDir()+"/log", nil)
 			if err != nil {

@@ -68,7 +68,8 @@ func (o Op) quote(v history.Value) history.Value {
 
 func isNumber(text []byte) bool { return len(text) > 0 && len(bytes.Trim(text, "0123456789")) == 0 }
 
-// Unpadded undoes Pad and Quoted in a value that was read, also in its parts.
+// Unpadded undoes Pad and Quoted in a value that was read, also in its parts. The padding in
+// a string may also be underscores.
 func Unpadded(v history.Value) history.Value {
 	if v == nil {
 		return nil
@@ -80,7 +81,7 @@ func Unpadded(v history.Value) history.Value {
 		if !closed {
 			return history.Canonical(append(plain, v...))
 		}
-		if number := bytes.TrimRight(text, " "); len(number) < len(text) && isNumber(number) {
+		if number := bytes.TrimRight(text, " _"); len(number) < len(text) && isNumber(number) {
 			plain = append(append(plain, before...), number...)
 		} else {
 			plain = append(plain, v[:len(v)-len(after)]...)

@@ -1,6 +1,7 @@
 package inline
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -58,7 +59,9 @@ func (s *session) prepare(op workload.Op) (*operation, *data, error) {
 	if word, ok := argument(op.Value).(string); ok {
 		s.written.Store(word, true)
 	}
-	op = op.Quoted()
+	if op.Size > 0 { // spaces would end a word of a line, and servers trim them
+		op.Value = bytes.ReplaceAll(op.Quoted().Value, []byte(" "), []byte("_"))
+	}
 	name, d := op.F, &data{Key: op.Key, Value: argument(op.Value), Now: s.tick()}
 	if op.F == history.CAS {
 		from, to, err := history.SplitPair(op.Value)

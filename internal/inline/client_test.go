@@ -121,7 +121,7 @@ func TestClient_Answers(t *testing.T) {
 	}{
 		{read, `absent: 404`, 200, "12\r\n", "ok 12"},
 		{read, `absent: 404`, 200, `"12"`, "ok 12"},
-		{read, `absent: 404`, 200, `"12   "`, "ok 12"},
+		{read, `absent: 404`, 200, `"12___"`, "ok 12"},
 		{read, `absent: 404`, 200, `12.0`, "ok 12"},
 		{read, `absent: 404`, 404, `{"error":"no key"}`, "ok null"},
 		{read, `absent: 404`, 200, "", "fail " + undescribed + "200"},
@@ -207,8 +207,15 @@ func TestClient_Escapes(t *testing.T) {
 	c := dial(t, `write: {send: "PUT {{.Key}} {{.Value}}", ok: OK}`, "127.0.0.1:1")
 	expect(t, c, op, `fail not sent: "a/b c\"&" can only stand in a line between double quotes`)
 	padded := write
-	padded.Size = 4
-	expect(t, c, padded, `fail not sent: "7 " can only stand in a line between double quotes`)
+	padded.Size = 5
+	c = dial(t, `write: {send: "PUT {{.Key}} {{.Value}}", ok: OK}`, serveLines(t, func(line string, conn net.Conn) bool {
+		_, err := io.WriteString(conn, "OK\n")
+		if line != "PUT x 7__" {
+			t.Errorf("a padded value is sent as %q", line)
+		}
+		return err == nil
+	}))
+	expect(t, c, padded, "ok 7")
 }
 
 func TestClient_CASWithoutValue(t *testing.T) {

@@ -94,7 +94,7 @@ func (d *Driver) Operations() clients.Operations {
 
 var _ clients.UserSizer = (*Driver)(nil)
 
-// StoresPadding says that large values are strings with spaces after the number.
+// StoresPadding says that large values are strings with underscores after the number.
 func (*Driver) StoresPadding() {}
 
 // MayRejectPadding says that a request may have room only for a number.

@@ -21,7 +21,7 @@ func (known words) element(v any) (value history.Value, ok bool) {
 		return nil, false
 	}
 	text = strings.TrimSpace(unquote(text))
-	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+	if n, err := strconv.ParseInt(strings.TrimRight(text, "_"), 10, 64); err == nil {
 		return history.Int(n), true
 	}
 	if f, err := strconv.ParseFloat(text, 64); err == nil && f == math.Trunc(f) && math.Abs(f) <= 1<<53 {
