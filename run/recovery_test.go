@@ -3,11 +3,13 @@ package run
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/internal/testenv"
 	"schism/run/internal/memory"
 )
 
@@ -85,6 +87,9 @@ func TestRun_Recovery(t *testing.T) {
 			then: func(*memory.Cluster) error { return errors.New("no such rule") }},
 	} {
 		virtually(t, name, func(t *testing.T) {
+			if c.end == 0 && !slices.Contains([]string{"a long back-off", "writes are refused"}, name) {
+				testenv.Need(t, "slow", nil) // minutes of virtual time cost half a second each
+			}
 			defer func(usual func() float64) { processorShare = usual }(processorShare)
 			if c.share > 0 {
 				processorShare = func() float64 { return c.share }

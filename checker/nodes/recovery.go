@@ -26,10 +26,8 @@ func (c Recovery) Check(_ context.Context, h *history.History) checker.Check {
 	case len(failed) > 0:
 	case len(excused.Strings()) > 0:
 		return checker.Check{Name: c.Name(), Message: "The system did not recover, but it may not be the cause."}
-	case len(h.Exits)+len(h.NotBack)+len(h.Incidents) > 0 || h.Halted != nil || h.Interrupted != "":
-		return checker.Check{Name: c.Name(), Verdict: checker.Valid, Message: "Not checked: the run was disturbed."}
 	default:
-		return checker.Check{Name: c.Name(), Verdict: checker.Valid, Message: "The system served after the last fault."}
+		return checker.Check{Name: c.Name(), Verdict: checker.Valid, Message: "No failure to recover was found."}
 	}
 	var causes history.Causes
 	a := checker.Anomaly{Name: checker.NoRecovery, Ops: []int64{}, Focus: -1,

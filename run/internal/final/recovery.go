@@ -52,7 +52,7 @@ const (
 // AwaitRecovery follows Read. It waits until the system serves again, and reports what does not
 // come back. An error comes from writing the history.
 func (r *Reader) AwaitRecovery(ctx context.Context) error {
-	if ctx.Err() != nil || r.Disturbed() {
+	if ctx.Err() != nil || r.Disturbed() && !r.Always {
 		return nil
 	}
 	p := newProber(r, r.Always || r.IfUnknown && r.troubled && !r.Service.harmed)
