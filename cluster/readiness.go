@@ -54,6 +54,7 @@ func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <
 	defer cancel()
 	missing := errors.New("no attempt was completed")
 	for pause := 2 * time.Millisecond; ; pause = min(2*pause, longestPoll) {
+		waiting.Seen(ctx, attempt{time.Now(), missing})
 		err := p.setUp(limited, c, node)
 		if err == nil {
 			err = p.CheckReady(limited, c, node)
@@ -67,7 +68,6 @@ func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <
 		// A dialer notices the deadline before limited has ended.
 		if end, _ := limited.Deadline(); limited.Err() == nil && time.Now().Before(end) {
 			missing = err // and not that the time was up
-			waiting.Seen(ctx, err)
 		}
 		select {
 		case <-ended:
@@ -88,6 +88,20 @@ func (p Program) setUp(ctx context.Context, c Cluster, node string) error {
 		return nil
 	}
 	return p.Ready.Setup(ctx, Node{Name: node, Cluster: c})
+}
+
+// attempt prints as the state of a readiness check. The last answer alone would mislead if the
+// check hangs now.
+type attempt struct {
+	began  time.Time
+	before error
+}
+
+func (a attempt) String() string {
+	if took := time.Since(a.began).Truncate(time.Second); took > time.Second {
+		return fmt.Sprintf("its setup or readiness check has run for %v; before that: %v", took, a.before)
+	}
+	return a.before.Error()
 }
 
 // CheckReady asks once whether a node of c meets the readiness check.

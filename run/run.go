@@ -492,7 +492,6 @@ func (r *run) dial(node string) workload.Client {
 
 // line returns the progress line of one second.
 func (r *run) line() string {
-	r.view.setReasons(r.tally.reasons())
-	r.view.setRates(r.tally.second())
+	r.view.setRates(r.tally.second(), r.tally.reasons())
 	return r.view.now().line()
 }

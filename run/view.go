@@ -112,10 +112,10 @@ func (s *viewState) startClock(clock func() time.Duration) {
 	s.clock, s.moment.Phase = clock, Running
 }
 
-func (s *viewState) setRates(r Rates) {
+func (s *viewState) setRates(r Rates, reasons string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.moment.Rates = r
+	s.moment.Rates, s.moment.Reasons = r, reasons
 	if s.clock != nil {
 		s.moment.Measured = s.clock()
 	}

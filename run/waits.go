@@ -37,9 +37,3 @@ func (r *run) logWaits(ctx context.Context) (_ context.Context, stop func()) {
 	r.log.onLine(func() { waiting.Heard(ctx) })
 	return ctx, stop
 }
-
-func (s *viewState) setReasons(reasons string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.moment.Reasons = reasons
-}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -83,7 +84,8 @@ func TestInterrupt_WhileReading(t *testing.T) {
 				t.Fatal(err)
 			}
 			_ = cmd.Wait()
-			if status := cmd.ProcessState.ExitCode(); status != 3 || said.String() != "schism: interrupted\n" {
+			text := regexp.MustCompile(`(?m)^waiting for .*\n`).ReplaceAllString(said.String(), "") // on a busy machine
+			if status := cmd.ProcessState.ExitCode(); status != 3 || text != "schism: interrupted\n" {
 				t.Errorf("exit status %d, and it said %q", status, &said)
 			}
 		})

@@ -177,8 +177,7 @@ func watch(cmd *cobra.Command, title string) (progress io.Writer, done func()) {
 	}
 	if s := newScreen(w); s != nil {
 		s.title, s.quiet = title, title != ""
-		resume := waiting.Pause(cmd.Context())
-		return s, func() { s.Close(); resume() }
+		return s, s.Close
 	}
 	if title != "" {
 		w = io.Discard

@@ -14,6 +14,7 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/trial"
+	"schism/internal/waiting"
 	"schism/run/internal/observer"
 	"schism/run/internal/wait"
 	"schism/systems"
@@ -85,10 +86,7 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	alive, cancel := context.WithCancelCause(ctx) // ends when the majority is lost: nothing starts nodes from here on
 	defer cancel(nil)
 	go wait.Once(alive, func() bool { return r.QuorumLost(alive) }, func() { cancel(errTooFewLeft) })
-	slow := time.AfterFunc(wait.Long, func() {
-		r.Log.Printf("waiting until all nodes have recovered, %v at most", r.Recover)
-	})
-	defer slow.Stop()
+	waiting.Next(ctx, "the nodes to recover")
 	limit := time.Now().Add(r.Recover)
 	left := func() time.Duration { return max(time.Until(limit), r.Limit) }
 	system, shows := r.System.(systems.State)
@@ -97,14 +95,13 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 		if !r.settled(alive, left()) {
 			return nil
 		}
-		slow.Stop()
 		return r.lookThroughAll(alive, process)
 	}
 	reached, err := r.recovered(alive)
 	if err != nil || !r.settled(alive, left()) || cutShort(alive) {
 		return err
 	}
-	slow.Stop()
+	waiting.Next(ctx, "the final state of each node")
 	if process, err = r.finalStates(ctx, system, process, reached); err != nil {
 		return err
 	}
@@ -164,6 +161,7 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 	bounded, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	for _, node := range r.holding() {
+		waiting.Next(ctx, node+" to agree with the other nodes")
 		missing := errors.New("no answer in time")
 		for {
 			err := system.Settled(bounded, r.node(node))
@@ -172,6 +170,7 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 			}
 			if bounded.Err() == nil {
 				missing = err
+				waiting.Seen(ctx, err)
 			}
 			exited := r.Observer.Exited(bounded, node)
 			if !exited && wait.For(bounded, settledPoll) {
@@ -299,6 +298,9 @@ func (r *Reader) finalState(
 			state.Applied)
 	default:
 		e.Kind, e.Value = history.OK, history.Encode(state)
+	}
+	if e.Kind != history.OK {
+		waiting.Seen(ctx, node+": "+e.Error)
 	}
 	r.note(p, node, e.Kind)
 	_, err = r.Recorder.Record(e)

@@ -139,8 +139,8 @@ func (o *Observer) Watch(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// LongHang is how long the disk must hang until the user hears of it.
-const LongHang = time.Second
+// longHang is how long the disk must hang until the user hears of it.
+const longHang = time.Second
 
 // DiskHung is the reason of a stall.
 const DiskHung = "the disk of the run directory hung"
@@ -152,7 +152,7 @@ func (o *Observer) watchDisk(ctx context.Context) error {
 	err := o.Clock.Run(ctx, func(time.Duration) error {
 		before := hung
 		hung = o.Hang()
-		if before < LongHang && hung >= LongHang {
+		if before < longHang && hung >= longHang {
 			o.Log.Printf("! the disk of the run directory hangs; clients go on, the faults and the run last longer")
 		}
 		if hung >= before {

@@ -7,9 +7,6 @@ import (
 	"time"
 )
 
-// Long is how long a run waits for its nodes before it says so.
-const Long = 5 * time.Second
-
 // For waits for span. It returns false if ctx ends first.
 func For(ctx context.Context, span time.Duration) bool {
 	timer := time.NewTimer(span)
