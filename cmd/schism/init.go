@@ -254,6 +254,9 @@ func (s *starter) fromCompose(ctx context.Context, file, dir string) error {
 	if s.Found, err = compose.Find(ctx, file); err != nil {
 		return err
 	}
+	if s.Found.Manifests && s.client != nil {
+		return errors.New("a client program cannot reach pods: leave out --client")
+	}
 	s.Known = s.Found.System
 	s.Name = scenarioName(strings.TrimRight(s.Found.Nodes[0], "0123456789"))
 	if s.Known != nil {

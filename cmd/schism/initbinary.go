@@ -49,4 +49,6 @@ func (s *starter) fromBinary(ctx context.Context, dir string) error {
 }
 
 // Requests reports whether the scenario describes the requests of its clients itself.
-func (s *starter) Requests() bool { return s.Binary != "" && s.client == nil && s.Driver() == "" }
+func (s *starter) Requests() bool {
+	return (s.Binary != "" || s.Found != nil && s.Found.Manifests) && s.client == nil && s.Driver() == ""
+}

@@ -2,6 +2,7 @@
 package pods
 
 import (
+	"strconv"
 	"strings"
 
 	"schism/cluster"
@@ -49,6 +50,13 @@ func (p *Pods) Check(d *strictyaml.Document) {
 
 // Program describes pods that already run.
 func (p *Pods) Program(string) cluster.Program {
-	return cluster.Program{Running: true, Ready: cluster.Readiness{Setup: p.Setup.Run()},
-		Ports: []cluster.Port{{Name: cluster.ClientPort, Number: p.Port}}}
+	ports := []cluster.Port{{Name: cluster.ClientPort, Number: p.Port}}
+	if p.Port != 0 { // requests in the scenario call it by its number
+		numbered := cluster.Port{Name: strconv.Itoa(p.Port), Numbers: make(map[string]int)}
+		for _, name := range p.Names {
+			numbered.Numbers[name] = p.Port
+		}
+		ports = append(ports, numbered)
+	}
+	return cluster.Program{Running: true, Ready: cluster.Readiness{Setup: p.Setup.Run()}, Ports: ports}
 }
