@@ -184,7 +184,9 @@ func aboutScenario(s *scenario.Scenario) (report.Scenario, error) {
 		return report.Scenario{}, err
 	}
 	clients := ""
-	if !s.Client.IsZero() {
+	if short, ok := s.Client.Options.(fmt.Stringer); ok {
+		clients = " (" + short.String() + ")"
+	} else if !s.Client.IsZero() {
 		if clients, err = settings(s.Client.Options); err != nil {
 			return report.Scenario{}, err
 		}

@@ -1,4 +1,4 @@
-# The bundled store as any other binary. To see stale reads, add --defects reads-local to its command.
+# The bundled store as any other binary. For stale reads, add --defects reads-local to its command.
 name: bundled-store
 cluster:
   binary: schism

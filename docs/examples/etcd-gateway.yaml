@@ -1,4 +1,5 @@
-# etcd through its JSON gateway, which has keys and values in base64. Debian's package is etcd-server.
+# etcd through its JSON gateway, which has keys and values in base64.
+# Debian's package is etcd-server. Its nodes need network namespaces or containers, not proxies.
 name: etcd-gateway
 cluster:
   binary: etcd

@@ -155,8 +155,8 @@ func (all conditions) match(a *answer) bool {
 // uncertain matches the usual ways to say that an operation may still take effect.
 var uncertain = regexp.MustCompile(`(?i)^50[24]\b|timed? ?-?out|deadline|leadership lost|lost leadership`)
 
-// refuse is match for conditions of a refusal. A wide one, such as 5xx or /error/, does not hold for
-// a time-out, unless it names that.
+// refuse is match for conditions of a refusal. A wide one, such as 5xx or /error/, does not hold
+// for a time-out, unless it names that.
 func (all conditions) refuse(a *answer) bool {
 	for _, c := range all {
 		if c.holds(a) && (!uncertain.MatchString(strconv.Itoa(a.status)+" "+a.text) || uncertain.MatchString(c.source)) {
