@@ -10,9 +10,11 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"schism/internal/waiting"
 )
 
-// helpTime limits each call of a binary for its help. One without flags may start to serve instead.
+// helpTime limits the wait for the help of a binary. One without flags may start to serve instead.
 const helpTime = 5 * time.Second
 
 // askHelp returns what a binary prints for --help, or else for -h. It runs in a temporary folder.
@@ -22,6 +24,8 @@ func askHelp(ctx context.Context, binary string) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(dir)
+	ctx, done := waiting.For(ctx, "the binary to print its help")
+	defer done()
 	ctx, cancel := context.WithTimeout(ctx, helpTime)
 	defer cancel()
 	var help string
