@@ -33,6 +33,7 @@ var imports = []struct {
 	{"schism/internal/trial", []string{"schism/history", "schism/workload"}},
 	{"schism/internal/inline", []string{"schism/clients", "schism/cluster", "schism/cluster/templates",
 		"schism/configs/strictyaml", "schism/history", "schism/internal/trial", "schism/workload"}},
+	{"schism/internal/clientlink", []string{"schism/cluster", "schism/history"}},
 	{"schism/history/...", []string{"schism/history"}},
 	{"schism/configs/...", []string{}},
 	{"schism/cluster", []string{}},
@@ -53,6 +54,7 @@ var imports = []struct {
 	{"schism/nemesis/...", []string{
 		"schism/clock", "schism/cluster", "schism/cluster/templates", "schism/configs/strictyaml", "schism/history",
 		"schism/internal/logline", "schism/internal/nodeset",
+		"schism/internal/clientlink",
 		"schism/workload", // the rate of the clients, which the schedule can change
 	}},
 	{"schism/targetnode/...", []string{"schism/targetnode/..."}},
@@ -82,6 +84,7 @@ var imports = []struct {
 		"schism/systems", "schism/workload",
 	}},
 	{"schism/run", []string{
+		"schism/internal/clientlink",
 		"schism/run/internal/...", "schism/internal/logtime",
 		"schism/clients", "schism/clients/exec", // client programs stay on this machine
 		"schism/scenario", "schism/systems", "schism/checker/...", "schism/clock", "schism/cluster",

@@ -28,7 +28,7 @@ type bypass struct {
 func (l *life) felt(ctx context.Context, probes string, atEnd bool) (bites bool, seen string) {
 	strike, links := l.strike.(onLinks)
 	c, proxies := l.n.Env.Cluster.(cluster.Bypassable)
-	if !links || !proxies {
+	if !links || !proxies || len(strike.struckLinks()) == 0 {
 		return true, probes
 	}
 	if l.bypass.found {

@@ -82,19 +82,26 @@ func (as Arrows) String() string {
 	return "[" + strings.Join(as.words(), ", ") + "]"
 }
 
-func (as Arrows) check(nodes []string, d *strictyaml.Document) {
+func (as Arrows) check(nodes []string, d *strictyaml.Document, outsiders ...string) {
 	before := d.Failures()
+	outside := func(s Selector) bool { return slices.Contains(outsiders, string(s)) }
 	for i := range as {
 		a := &as[i]
-		a.From.check(nodes, d, a)
-		a.To.check(nodes, d, a)
-		if a.From == a.To && a.From.size(len(nodes)) == 1 {
+		for _, end := range []*Selector{&a.From, &a.To} {
+			if !outside(*end) {
+				end.check(nodes, d, a)
+			}
+		}
+		switch {
+		case a.From == a.To && a.From.size(len(nodes)) == 1:
 			d.Errorf("", []any{a}, "%s: a node has no link to itself", a)
+		case outside(a.From) && outside(a.To) && (a.From == history.Clients || a.To == history.Clients):
+			d.Errorf("name a node", []any{a}, "%s: clients only talk to nodes", a)
 		}
 	}
 	total := 0
 	for _, s := range as.ends() {
-		if s != Rest && s != Followers && s != All { // these three take what is left
+		if s != Rest && s != Followers && s != All && !outside(s) { // the first three take what is left
 			total += s.size(len(nodes))
 		}
 	}
@@ -118,7 +125,7 @@ func (as Arrows) ends() []Selector {
 			return 3
 		case s == Leader, s == FormerLeader, s == RegionLeader:
 			return 1
-		case slices.Contains(selectorWords(), string(s)), randomK.MatchString(string(s)):
+		case s.isWord():
 			return 2
 		}
 		return 0
@@ -178,7 +185,11 @@ func (c *Cut) String() string            { return "cut: " + c.Links.String() }
 func (c *Cut) MarshalYAML() (any, error) { return c.Links.MarshalYAML() }
 
 // Check reports links to nodes that do not exist.
-func (c *Cut) Check(nodes []string, d *strictyaml.Document) { c.Links.check(nodes, d) }
+func (c *Cut) Check(nodes []string, d *strictyaml.Document) { c.checkWith(nodes, nil, d) }
+
+func (c *Cut) checkWith(nodes, outsiders []string, d *strictyaml.Document) {
+	c.Links.check(nodes, d, outsiders...)
+}
 
 // Aim chooses the nodes at the ends of the links.
 func (c *Cut) Aim(ctx context.Context, pick *Picker) (Strike, error) {
@@ -186,5 +197,5 @@ func (c *Cut) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &cutLinks{fault: history.Fault{Targets: pick.Targets(), What: what}, links: links}, nil
+	return pick.cut(&cutLinks{fault: history.Fault{Targets: pick.Targets(), What: what}, links: links})
 }

@@ -29,7 +29,9 @@ func (l *Delay) String() string            { return "delay: " + inOneLine(l) }
 func (l *Delay) MarshalYAML() (any, error) { return flowFields(*l) }
 
 // Check reports missing fields, links to nodes that do not exist, and delays that cannot be proved.
-func (l *Delay) Check(nodes []string, d *strictyaml.Document) {
+func (l *Delay) Check(nodes []string, d *strictyaml.Document) { l.checkWith(nodes, nil, d) }
+
+func (l *Delay) checkWith(nodes, outsiders []string, d *strictyaml.Document) {
 	const example = "write delay: {by: 100ms, jitter: 20ms, links: leader<->rest}"
 	switch {
 	case l.By == 0 || len(l.Links) == 0:
@@ -39,7 +41,7 @@ func (l *Delay) Check(nodes []string, d *strictyaml.Document) {
 	case l.By+l.Jitter > mostDelay:
 		d.Errorf("cut the links for longer times", []any{&l.By, l}, "some packets would be more than %v late", mostDelay)
 	default:
-		l.Links.check(nodes, d)
+		l.Links.check(nodes, d, outsiders...)
 	}
 }
 
@@ -53,12 +55,14 @@ func (l *Delay) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	if l.Jitter > 0 {
 		by += " ± " + l.Jitter.String()
 	}
-	return &impairLinks{
-		fault: history.Fault{Targets: pick.Targets(), What: fmt.Sprintf("of %s on %s", by, what)},
-		links: links, how: cluster.Impairment{Delay: l.By, Jitter: l.Jitter},
-		load: cluster.Load{Messages: 10, Size: 100, Over: 50 * time.Millisecond, Wait: l.By + l.Jitter + time.Second},
-		bites: func(a cluster.Arrivals) bool {
-			return a.Messages > 0 && a.Fastest >= l.By-l.Jitter
-		},
-	}, nil
+	about := history.Fault{Targets: pick.Targets(), What: fmt.Sprintf("of %s on %s", by, what)}
+	return pick.withClients(links, about, l.By, l.Jitter, func(links []cluster.Link) Strike {
+		return &impairLinks{
+			fault: about, links: links, how: cluster.Impairment{Delay: l.By, Jitter: l.Jitter},
+			load: cluster.Load{Messages: 10, Size: 100, Over: 50 * time.Millisecond, Wait: l.By + l.Jitter + time.Second},
+			bites: func(a cluster.Arrivals) bool {
+				return a.Messages > 0 && a.Fastest >= l.By-l.Jitter
+			},
+		}
+	})
 }

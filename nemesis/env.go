@@ -11,6 +11,7 @@ import (
 
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/clientlink"
 )
 
 // Health knows how the nodes themselves see their state.
@@ -56,6 +57,8 @@ type Env struct {
 	Written func() bool
 	// Layout says what the nodes are for.
 	Layout history.Layout
+	// ClientLinks is needed by faults that name the clients.
+	ClientLinks *clientlink.Links
 	// Startup is how long the cluster needed to start. A node that is restarted may need that again.
 	Startup time.Duration
 

@@ -212,9 +212,9 @@ func (l *life) aim(ctx context.Context) error {
 }
 
 func (n *Nemesis) picker(step *Step, random *rand.Rand) *Picker {
-	pool, _ := step.pool(n.Env.Cluster.Nodes(), n.Env.Layout)
-	p := NewPicker(pool, n.Leaders, random)
-	p.steps, p.layout = &n.Env.chosen, n.Env.Layout
+	p := NewPicker(n.Env.Cluster.Nodes(), n.Leaders, random)
+	p.steps = &n.Env.chosen
+	p.within(n.Env.Layout, step)
 	return p
 }
 

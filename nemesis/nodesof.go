@@ -103,6 +103,7 @@ func (s Schedule) checkNodesOf(names, nodes []string, d *strictyaml.Document) {
 				again = append(again, selector)
 				count += chosen[name]
 				checkEarlier(selector, chosen, names, d)
+			case slices.Contains(p.What.outsiders(nodes), string(*selector)):
 			case *selector == Rest:
 				others = 1 // at least
 			default:

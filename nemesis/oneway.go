@@ -24,12 +24,14 @@ func (o *OneWay) String() string {
 func (o *OneWay) MarshalYAML() (any, error) { return flowFields(*o) }
 
 // Check reports a missing group, and nodes that are in both.
-func (o *OneWay) Check(nodes []string, d *strictyaml.Document) {
+func (o *OneWay) Check(nodes []string, d *strictyaml.Document) { o.checkWith(nodes, nil, d) }
+
+func (o *OneWay) checkWith(nodes, outsiders []string, d *strictyaml.Document) {
 	if len(o.From) == 0 || len(o.To) == 0 {
 		d.Errorf("write one-way: {from: leader, to: rest}", []any{o}, "one-way needs both from and to")
 		return
 	}
-	checkDisjoint(o, []Group{o.From, o.To}, nodes, d)
+	checkDisjoint(o, []Group{o.From, o.To}, nodes, outsiders, d)
 }
 
 // Aim chooses the nodes, and cuts the links from the first group to the second.
@@ -39,8 +41,8 @@ func (o *OneWay) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 		return nil, err
 	}
 	what := strings.Join(groups[0], " ") + " ↛ " + strings.Join(groups[1], " ")
-	return &cutLinks{
+	return pick.cut(&cutLinks{
 		fault: history.Fault{Targets: pick.Targets(), What: what},
 		links: between(groups[0], groups[1]),
-	}, nil
+	})
 }

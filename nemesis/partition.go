@@ -46,8 +46,7 @@ func decodePartition(n *yaml.Node, d *strictyaml.Document) Fault {
 
 // isSelector reports whether a word looks like a selector. The nodes are not known yet.
 func isSelector(word string) bool {
-	return slices.Contains(selectorWords(), word) || randomK.MatchString(word) || nodeLike.MatchString(word) ||
-		Selector(word).step() != ""
+	return Selector(word).isWord() || nodeLike.MatchString(word) || Selector(word).step() != ""
 }
 
 func (p *Partition) Kind() string { return "partition" }
@@ -64,41 +63,45 @@ func (p *Partition) String() string {
 func (p *Partition) MarshalYAML() (any, error) { return flow(p.Groups), nil }
 
 // Check reports fewer than two groups, and nodes that are in no group or in several.
-func (p *Partition) Check(nodes []string, d *strictyaml.Document) {
+func (p *Partition) Check(nodes []string, d *strictyaml.Document) { p.checkWith(nodes, nil, d) }
+
+func (p *Partition) checkWith(nodes, outsiders []string, d *strictyaml.Document) {
 	if len(p.Groups) < 2 {
 		d.Errorf("write [[n1, n2], [n3, n4, n5]] or [leader, rest]", []any{p}, "a partition needs two groups or more")
 		return
 	}
-	checkDisjoint(p, p.Groups, nodes, d)
-	if total, rest := sizes(p.Groups, len(nodes)); !rest && total < len(nodes) {
+	checkDisjoint(p, p.Groups, nodes, outsiders, d)
+	if total, rest := sizes(p.Groups, len(nodes), outsiders); !rest && total < len(nodes) {
 		d.Errorf("add a group rest", []any{p}, "the groups have only %d of %d nodes", total, len(nodes))
 	}
 }
 
 // checkDisjoint reports selectors that are impossible, and nodes that are in two groups.
-func checkDisjoint(at any, groups []Group, nodes []string, d *strictyaml.Document) {
+func checkDisjoint(at any, groups []Group, nodes, outsiders []string, d *strictyaml.Document) {
 	seen := make(map[Selector]bool)
 	for _, g := range groups {
-		g.check(nodes, d)
 		for i := range g {
+			if !slices.Contains(outsiders, string(g[i])) {
+				g[i].check(nodes, d)
+			}
 			if s := g[i]; s != One && seen[s] {
 				d.Errorf("each node belongs to one group", []any{&g[i]}, "%s is in two groups", s)
 			}
 			seen[g[i]] = true
 		}
 	}
-	if total, rest := sizes(groups, len(nodes)); total > len(nodes) || rest && total == len(nodes) {
+	if total, rest := sizes(groups, len(nodes), outsiders); total > len(nodes) || rest && total == len(nodes) {
 		d.Errorf("", []any{at}, "the groups need more nodes than the %d of the cluster", len(nodes))
 	}
 }
 
 // sizes adds up the nodes of the groups without `rest`, and reports whether there is a `rest`.
-func sizes(groups []Group, n int) (total int, rest bool) {
+func sizes(groups []Group, n int, outsiders []string) (total int, rest bool) {
 	for _, g := range groups {
 		for _, s := range g {
 			if s == Rest {
 				rest = true
-			} else {
+			} else if !slices.Contains(outsiders, string(s)) {
 				total += s.size(n)
 			}
 		}
@@ -112,7 +115,7 @@ func (p *Partition) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	if err != nil {
 		return nil, err
 	}
-	return split(groups, pick.Targets()), nil
+	return pick.cut(split(groups, pick.Targets()))
 }
 
 func sidesText(groups [][]string) string {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/configs/strictyaml"
+	"schism/history"
 )
 
 // Schedule says which faults strike when. Its entries run side by side, the steps of one entry in
@@ -186,12 +187,12 @@ func (s *Step) Names(selectors ...Selector) bool {
 	return slices.ContainsFunc(own, func(own *Selector) bool { return slices.Contains(selectors, *own) })
 }
 
-// Check reports what is impossible with these nodes and this length of the run.
-func (s Schedule) Check(nodes []string, length time.Duration, d *strictyaml.Document) {
+// CheckIn is Check for a cluster with a layout.
+func (s Schedule) CheckIn(nodes []string, l history.Layout, length time.Duration, d *strictyaml.Document) {
 	s.checkNames(nodes, d)
 	steps := 0
 	for i := range s {
-		s[i].check(nodes, d)
+		s[i].check(nodes, l, d)
 		if length == 0 {
 			continue // another check reports this
 		}
@@ -239,16 +240,17 @@ func (s Schedule) checkNames(nodes []string, d *strictyaml.Document) {
 	s.checkNodesOf(slices.Sorted(maps.Keys(all)), nodes, d)
 }
 
-func (e *Entry) check(nodes []string, d *strictyaml.Document) {
+func (e *Entry) check(nodes []string, l history.Layout, d *strictyaml.Document) {
 	each(e.Steps, func(step *Step) {
 		if step.Fault != nil {
-			step.Fault.Check(nodes, d)
+			step.checkFault(nodes, l, d)
 			step.checkLoad(d)
 		}
 		if step.Ask != nil {
 			step.Ask.check(nodes, d)
 		}
 		step.Until.check(nodes, d)
+		step.checkPool(nodes, l, d)
 	})
 	checkEnds(e.Steps, nil, d)
 	if round := plus(e.Length(), e.Jitter); e.Every > 0 && round > e.Every {

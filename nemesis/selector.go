@@ -48,10 +48,10 @@ func Selectors() []SelectorKind {
 		{Leader, "the node that reports itself as leader, with the highest term"},
 		{FormerLeader, "the most recent leader other than the current one"},
 		{RegionLeader, "the node that reports that it holds the region lease, with the highest epoch"},
-		{Followers, "all nodes but the leader"},
+		{Followers, "all nodes with data but the leader"},
 		{One, "a random node"},
-		{Minority, "random nodes, the largest minority"},
-		{Majority, "random nodes, the smallest majority"},
+		{Minority, "random nodes, the largest minority of those with data"},
+		{Majority, "random nodes, the smallest majority of those with data"},
 		{All, "every node"},
 		{Rest, "all nodes that no other selector of the fault picked"},
 	}
@@ -63,6 +63,11 @@ func selectorWords() []string {
 		words = append(words, string(s.Name))
 	}
 	return words
+}
+
+// isWord reports whether s is one of the words above, or random(k).
+func (s Selector) isWord() bool {
+	return slices.Contains(selectorWords(), string(s)) || randomK.MatchString(string(s))
 }
 
 // size returns how many of n nodes s chooses, or -1 for rest.
@@ -95,8 +100,7 @@ func (s Selector) size(n int) int {
 // position in the file, the error points to one of the values around it.
 func (s *Selector) check(nodes []string, d *strictyaml.Document, around ...any) {
 	at := append([]any{s}, around...)
-	word := slices.Contains(selectorWords(), string(*s)) || randomK.MatchString(string(*s))
-	if !word && s.step() == "" && !slices.Contains(nodes, string(*s)) {
+	if !s.isWord() && s.step() == "" && !slices.Contains(nodes, string(*s)) {
 		known := append(selectorWords(), nodes...)
 		d.Errorf(hintFor(string(*s), nodes, known), at, "%q is neither a selector nor one of the %d nodes", string(*s),
 			len(nodes))
@@ -174,17 +178,19 @@ func flow[T any](list []T) *yaml.Node {
 
 // Picker chooses the nodes of one fault.
 type Picker struct {
-	nodes   []string // from which it chooses
-	layout  history.Layout
-	leaders Leadership
-	random  *rand.Rand
-	leader  string // looked up only once for each fault, like former and region
-	former  string
-	region  string
-	steps   *chosenNodes // of the schedule
-	again   []string     // the nodes of the step that the current selector names
-	taken   map[string]bool
-	targets map[string][]string
+	nodes  []string // from which it chooses
+	layout history.Layout
+	// outsiders are names that stand for themselves, although they are no nodes.
+	outsiders []string
+	leaders   Leadership
+	random    *rand.Rand
+	leader    string // looked up only once for each fault, like former and region
+	former    string
+	region    string
+	steps     *chosenNodes // of the schedule
+	again     []string     // the nodes of the step that the current selector names
+	taken     map[string]bool
+	targets   map[string][]string
 }
 
 // NewPicker returns a picker. With the same leader and an equal random source it makes the same
@@ -240,6 +246,9 @@ func (p *Picker) Nodes(ctx context.Context, g Group) ([]string, error) {
 func (p *Picker) pick(ctx context.Context, s Selector) (chosen []string, err error) {
 	if err := p.lookUp(ctx, s); err != nil {
 		return nil, err
+	}
+	if slices.Contains(p.outsiders, string(s)) {
+		return []string{string(s)}, nil
 	}
 	if s != Minority && s != Majority {
 		return p.take(s, p.nodes)
@@ -347,5 +356,6 @@ func (p *Picker) sorted(nodes []string) []string {
 }
 
 func (p *Picker) order(a, b string) int {
-	return slices.Index(p.nodes, a) - slices.Index(p.nodes, b)
+	all := slices.Concat(p.nodes, p.outsiders)
+	return slices.Index(all, a) - slices.Index(all, b)
 }

@@ -77,7 +77,7 @@ func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
 		return err
 	}
 	for {
-		answer, err := workload.Do(a.r.tally, client, q.Process, q.Node, op, timeout)
+		answer, err := workload.Do(clientRecorder{a.r}, client, q.Process, q.Node, op, timeout)
 		if err != nil {
 			return fmt.Errorf("ask %s of %s at %s: %w", q.F, q.Key, q.Node, err)
 		}
@@ -101,7 +101,7 @@ func (a *asker) readAll(
 	for _, op.Key = range a.r.tally.used() {
 		for limit := time.Now().Add(timeout); ; time.Sleep(pause) {
 			workload.Prepare(context.Background(), client)
-			last, err = workload.Do(a.r.tally, client, q.Process, q.Node, op, max(time.Until(limit), pause))
+			last, err = workload.Do(clientRecorder{a.r}, client, q.Process, q.Node, op, max(time.Until(limit), pause))
 			if err != nil || last.Kind == history.OK {
 				break
 			}

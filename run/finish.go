@@ -26,7 +26,7 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		System: r.s.Cluster.Options, Observer: r.watch, Recorder: r.recorder.Load(), Log: r.log,
 		Report: r.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
 		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
-		Dial: r.dial, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Recovery: r.recovery(),
+		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Recovery: r.recovery(),
 	}
 	err := last.Read(ctx, process)
 	if err == nil {

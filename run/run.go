@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -21,6 +22,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/clientlink"
 	"schism/internal/logtime"
 	"schism/internal/waiting"
 	"schism/nemesis"
@@ -87,6 +89,7 @@ type run struct {
 	view    viewState
 	cluster cluster.Cluster
 	session clients.Session
+	links   *clientlink.Links                // nil: no fault names the clients
 	unfit   atomic.Pointer[cluster.Incident] // what clients did wrong before the history begins
 	runner  *workload.Runner
 	watch   *observer.Observer
@@ -166,6 +169,10 @@ func (r *run) record(ctx context.Context) (err error) {
 		waiting.Next(ctx, "the clients to close")
 		r.session.Close()
 	}()
+	if r.s.StrikesClients() {
+		r.links = clientlink.New(r.clientIncident)
+		defer r.links.Close()
+	}
 	if err := r.start(ctx); err != nil {
 		return err
 	}
@@ -256,7 +263,7 @@ func (r *run) start(ctx context.Context) error {
 		}
 	}
 	r.cluster, err = start(ctx, r.runtime, cluster.Spec{
-		Run: r.id, Nodes: r.s.Nodes(), Dir: dir, Keep: r.o.Keep,
+		Run: r.id, Nodes: r.s.Nodes(), Services: layout.Services, Dir: dir, Keep: r.o.Keep,
 		Program: program, FaultyDisks: r.s.Nemesis.OnDisk(), DataAt: layout.Holding(r.s.Nodes()),
 		Report: r.incident,
 		Log:    r.log.Printf,
@@ -311,7 +318,7 @@ func (r *run) connect(ctx context.Context) error {
 // writers are the nodes to which clients write.
 func (r *run) writers() (nodes []cluster.Node) {
 	for _, name := range r.s.Writers() {
-		nodes = append(nodes, r.forClients(name))
+		nodes = append(nodes, r.forClients(name, nil))
 	}
 	return nodes
 }
@@ -337,7 +344,7 @@ func (r *run) beginHistory() error {
 	r.recorder.Store(rec)
 	r.tally = newTally(rec)
 	r.tally.service.Direct = cmp.Or(r.s.Workload.Retry, workload.RetryNone) == workload.RetryNone
-	r.runner.Recorder = r.tally
+	r.runner.Recorder = clientRecorder{r}
 	r.log.clock(rec.Now)
 	r.view.startClock(rec.Now)
 	r.watch.RecordTo(func(e history.Event) error { _, err := rec.Record(e); return err })
@@ -360,7 +367,7 @@ func (r *run) incident(i cluster.Incident) {
 		Process: history.Nemesis, Kind: history.Info, F: history.Incident, Node: i.Node,
 		Value: history.Encode(i.Kind), Error: strings.TrimSpace(i.Node + " " + i.What),
 	}
-	if i.Kind == cluster.Exited {
+	if i.Kind == cluster.Exited && !slices.Contains(r.s.Layout().Services, i.Node) { // a service is not under test
 		e.F, e.Value = history.Exited, history.Encode(history.Exit{
 			Status: i.Exit.Status, Signal: i.Exit.Signal, Words: strictyaml.Mask(i.Exit.Words),
 			NoMemory: memoryKills() > r.killsBefore, Excuse: i.Exit.Excuse,
@@ -485,10 +492,6 @@ func (r *run) newRunner() *workload.Runner {
 }
 
 func (r *run) node(name string) cluster.Node { return cluster.Node{Name: name, Cluster: r.cluster} }
-
-func (r *run) dial(node string) workload.Client {
-	return r.session.Dial(r.forClients(node))
-}
 
 // line returns the progress line of one second.
 func (r *run) line() string {

@@ -21,7 +21,7 @@ func (r *run) removeTraces(ctx context.Context) error {
 	nodes := r.writers()
 	for _, name := range r.serving() { // after a failover, only another node accepts writes
 		if !slices.Contains(r.s.Writers(), name) {
-			nodes = append(nodes, r.forClients(name))
+			nodes = append(nodes, r.forClients(name, nil))
 		}
 	}
 	if err := driver.Remove(ctx, nodes); err != nil {

@@ -62,6 +62,10 @@ const faultLife = `The affected nodes are chosen when the fault begins. schism m
 fault. If there was no measurable effect, the run is vacuous. See docs/faults.md for the syntax of each fault and how
 it is measured.`
 
+const clientLinks = `cut, delay, partition and one-way can name the clients, and services of a compose file that are no nodes. No
+other selector picks them. A cut of the clients holds up their requests or answers, and delivers them when it ends, even
+if the client has given up. See docs/faults.md.`
+
 func modelTopics() (all []Topic) {
 	for _, m := range judge.Models() {
 		var checks, workloads []string
@@ -163,6 +167,8 @@ func paragraphs(texts ...string) string {
 func selectorTopics() []Topic {
 	topics := []Topic{
 		{Group: "selectors", Name: "random(2)", About: "this many random nodes"},
+		{Group: "selectors", Name: history.Clients, About: "all clients, at one end of a cut or delay: clients->leader",
+			More: clientLinks},
 		{Group: "selectors", Name: nemesis.NodesOf,
 			About: "the same nodes as an earlier step, which has name: NAME; those of `rest` do not count"},
 	}

@@ -56,7 +56,7 @@ func (s *Scenario) checkSystem(d *strictyaml.Document) {
 }
 
 func (s *Scenario) checkSchedule(d *strictyaml.Document) {
-	s.Nemesis.Check(s.Nodes(), s.Workload.Duration, d)
+	s.Nemesis.CheckIn(s.Nodes(), s.Layout(), s.Workload.Duration, d)
 }
 
 func (s *Scenario) checkVariables(d *strictyaml.Document) {

@@ -32,6 +32,7 @@ func (s *Scenario) complete(d *strictyaml.Document) {
 		}
 	}
 	s.findTools(d)
+	s.findServices()
 	s.Cluster.chooseRuntime()
 	s.Client.chooseDriver(s.Cluster.System, d)
 	s.completeClient(d)

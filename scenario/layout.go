@@ -12,6 +12,8 @@ import (
 	"schism/history"
 	"schism/nemesis"
 	"schism/systems"
+	"schism/systems/commands"
+	"schism/systems/compose"
 )
 
 // dataGroups are the nodes that hold data. In YAML a single group needs no brackets of its own.
@@ -49,8 +51,25 @@ func names(g nemesis.Group) (all []string) {
 	return all
 }
 
-// Layout says which nodes serve clients, and which hold data.
-func (s *Scenario) Layout() history.Layout { return s.Cluster.layout() }
+// Layout says which nodes serve clients, which hold data, and which services the faults name.
+func (s *Scenario) Layout() history.Layout {
+	l := s.Cluster.layout()
+	l.Services = s.services
+	return l
+}
+
+// StrikesClients reports whether a fault cuts or delays links between clients and nodes.
+func (s *Scenario) StrikesClients() bool {
+	return slices.Contains(s.Nemesis.Outsiders(s.Nodes()), history.Clients)
+}
+
+// findServices finds the services of a compose file that are no nodes, and that faults name.
+func (s *Scenario) findServices() {
+	if file, ok := commands.Without(s.Cluster.Options).(*compose.Project); ok {
+		named := s.Nemesis.Outsiders(s.Nodes())
+		s.services = file.UseServices(slices.DeleteFunc(named, func(n string) bool { return n == history.Clients }))
+	}
+}
 
 func (c *ClusterSpec) layout() history.Layout {
 	return history.Layout{ClientsAt: names(c.clientsAt), DataAt: c.dataAt.names()}
@@ -68,24 +87,24 @@ func (s *Scenario) Program(binary string) cluster.Program {
 	for i := range p.Ports {
 		port := &p.Ports[i]
 		port.At = slices.Concat(layout.DataAt...)
-		if external || port.Name == s.ClientPortName() {
-			port.At = layout.ClientsAt
+		if external || port.Name == s.clientPortName() {
+			port.At = s.serving()
 		}
 	}
 	return p
 }
 
-// ClientPortName is the name of the port to which clients connect.
-func (s *Scenario) ClientPortName() string {
+// clientPortName is the name of the port to which clients connect.
+func (s *Scenario) clientPortName() string {
 	if program, ok := s.Client.Options.(*exec.Driver); ok {
 		return program.Port
 	}
 	return cluster.ClientPort
 }
 
-// checkLayout reports clients-at and data-at that name no nodes, and what needs other nodes.
+// checkLayout reports clients-at and data-at that name no nodes, or that do not fit together.
 func (s *Scenario) checkLayout(d *strictyaml.Document) {
-	c, before := &s.Cluster, d.Failures()
+	c := &s.Cluster
 	s.checkList(c.clientsAt, nil, d)
 	for i, group := range c.dataAt {
 		s.checkList(group, slices.Concat(c.dataAt[:i]...), d)
@@ -97,9 +116,6 @@ func (s *Scenario) checkLayout(d *strictyaml.Document) {
 	if _, compared := c.Options.(systems.State); compared && len(c.dataAt) > 1 {
 		d.Errorf("make them one group, or remove state", []any{&c.dataAt, c},
 			"schism compares the states of all nodes with data, but these are %d groups", len(c.dataAt))
-	}
-	if d.Failures() == before {
-		s.Nemesis.CheckLayout(s.Nodes(), s.Layout(), d)
 	}
 }
 

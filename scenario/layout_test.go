@@ -1,7 +1,10 @@
 package scenario
 
 import (
+	"os"
+	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -49,11 +52,49 @@ func TestParse_LayoutMistakes(t *testing.T) {
 		{proxies + ", leader: a", "nemesis: [{at: 1s, ask: {f: read, key: x, at: leader}}]", "the leader serves no"},
 		{proxies, "nemesis: [{at: 1s, for: 1s, power-loss: n4}]", "n4 holds no data"},
 		{proxies, "nemesis: [{at: 1s, for: 1s, full-disk: random(4)}]", "only 3 such nodes"},
+		{proxies, "nemesis: [{at: 1s, for: 1s, cut: clients->n1}]", "n1 serves no clients"},
+		{proxies, "nemesis: [{at: 1s, cut: clients->n4}]", "lasts for no time"},
+		{proxies, "nemesis: [{at: 1s, for: 1s, kill: clients}]", `"clients" is neither a selector`},
+		{proxies, "nemesis: [{at: 1s, for: 1s, cut: n1->etcd}]", `"etcd" is neither a selector`},
 		{"data-at: [n1, n2]", "nemesis: [{at: 1s, for: 1s, kill: minority}]", "minority would pick 0 nodes"},
 	} {
 		_, err := Parse("s.yaml", layoutScenario(c.cluster, c.rest))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s, %s:\ngot  %v\nwant %s", c.cluster, c.rest, err, c.want)
+		}
+	}
+}
+
+func TestParse_Services(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "compose.yml")
+	err := os.WriteFile(file, []byte(`services:
+  a: {image: db}
+  b: {image: db}
+  lock: {image: etcd}
+  far: {image: etcd, networks: [other]}
+  many: {image: etcd, scale: 2}
+networks: {other: }
+`), 0o644)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for fault, want := range map[string]string{
+		"cut: one<->lock":                    "",
+		"partition: [all, [lock, clients]]":  "",
+		"one-way: {from: lock, to: a}":       "",
+		"delay: {by: 1s, links: all<->lock}": "",
+		"cut: a<->lokc":                      `"lokc" is neither a selector`,
+		"kill: lock":                         `"lock" is neither a selector`,
+		"cut: clients->lock":                 "clients only talk to nodes",
+		"cut: a<->far":                       "a and far have no network in common",
+		"cut: a<->many":                      "many has 2 containers",
+		"partition: [[a, lock], [b, lock]]":  "lock is in two groups",
+	} {
+		s, err := Parse("s.yaml", []byte("name: x\nclient: {driver: etcd, port: 1}\ncluster: {compose: "+file+
+			", nodes: [a, b]}\nnemesis: [{at: 1s, for: 1s, "+fault+"}]"))
+		if want != "" && (err == nil || !strings.Contains(err.Error(), want)) ||
+			want == "" && (err != nil || !slices.Equal(s.Layout().Services, []string{"lock"})) {
+			t.Errorf("%s:\ngot  %v\nwant %s", fault, err, want)
 		}
 	}
 }

@@ -16,12 +16,16 @@ func (s *Scenario) Readers() []string { return s.named(s.Workload.ReadsAt) }
 // Writers are the nodes at which clients do everything else.
 func (s *Scenario) Writers() []string { return s.named(s.Workload.WritesAt) }
 
-// Connections is how many connections the clients have.
+// Connections is how many connections the clients have. One through a proxy counts three times.
 func (s *Scenario) Connections() int {
-	if slices.Equal(s.Readers(), s.Writers()) {
-		return s.Workload.Clients
+	n := s.Workload.Clients
+	if !slices.Equal(s.Readers(), s.Writers()) {
+		n *= 2
 	}
-	return 2 * s.Workload.Clients
+	if s.StrikesClients() {
+		n *= 3
+	}
+	return n
 }
 
 func (s *Scenario) named(g nemesis.Group) []string {

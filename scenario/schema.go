@@ -45,7 +45,7 @@ func Schema() map[string]any {
 		"description": "settings with several values, of which the seed chooses one: {workload.timeout: [500ms, 8s]}",
 	}
 	root["definitions"] = map[string]any{
-		"selector": selectorSchema(`n[0-9]+`), "service-selector": selectorSchema(`[a-zA-Z0-9._-]+`),
+		"selector": selectorSchema(`n[0-9]+|clients`), "service-selector": selectorSchema(`[a-zA-Z0-9._-]+`),
 		"step": g.step(nil), "service-step": services.step(nil),
 	}
 	// The nodes of a compose file have the names of its services, and pods have their own.

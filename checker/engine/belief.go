@@ -100,8 +100,8 @@ func (x observed) role(node string, at time.Duration) (role history.Role, known 
 	return role, known
 }
 
-// cutOff returns what an active partition separated the node from: "the majority", or the names of
-// the other half of the nodes. It is empty if the node was in a majority.
+// cutOff returns what an active partition separated the node from: a service, "the majority", or the
+// names of the other half of the nodes. It is empty if the node was in a majority.
 func (x observed) cutOff(node string, at time.Duration) string {
 	for i := range x.h.Faults {
 		f := &x.h.Faults[i]
@@ -112,6 +112,11 @@ func (x observed) cutOff(node string, at time.Duration) string {
 		all := x.h.Header.Nodes
 		if len(all) == 0 {
 			all = slices.Concat(r.Groups...)
+		}
+		for _, service := range x.h.Header.Layout.Services {
+			if slices.Contains(r.Cut, [2]string{node, service}) || slices.Contains(r.Cut, [2]string{service, node}) {
+				return service
+			}
 		}
 		own := slices.IndexFunc(r.Groups, func(side []string) bool { return slices.Contains(side, node) })
 		if own < 0 {

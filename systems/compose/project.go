@@ -97,7 +97,10 @@ func (p *Project) Check(d *strictyaml.Document) {
 	if p.project == nil {
 		return // Load has reported why
 	}
-	p.checkNetworks(p.project, d)
+	for i := range p.Nodes {
+		p.checkNetworks(&p.Nodes[i], p.Nodes[:i], d)
+	}
+	p.checkServices(d)
 	p.checkShared(p.project, d)
 	p.Commands().Check(p, p.Program("").Sketch(p.Nodes), d)
 }
@@ -113,12 +116,7 @@ func (p *Project) checkNode(name *string, others []string, project *types.Projec
 		wrong("name it once", "the node %s is named twice", *name)
 	case slices.ContainsFunc(nemesis.Selectors(), func(s nemesis.SelectorKind) bool { return string(s.Name) == *name }):
 		wrong("rename the service", "a node cannot be called %s: faults use this word to choose nodes", *name)
-	case service.GetScale() != 1:
-		wrong("write a service for each node", "the service %s has %d containers, but a node is one", *name,
-			service.GetScale())
-	case service.NetworkMode != "" || service.Pid != "":
-		wrong("remove network_mode and pid from the service", "%s shares the network or the processes of something else, "+
-			"so that no fault can strike it alone", *name)
+	case !p.checkAlone(name, service, d):
 	case p.Port == 0 && p.Layout.Serves(*name):
 		if nodePort(service) == 0 {
 			wrong("write client: {port: 5432}, for example", "the port at which %s serves clients is unknown: "+
@@ -127,19 +125,32 @@ func (p *Project) checkNode(name *string, others []string, project *types.Projec
 	}
 }
 
-// checkNetworks reports nodes that no network connects: no fault could cut the link between them.
-func (p *Project) checkNetworks(project *types.Project, d *strictyaml.Document) {
-	for i := range p.Nodes {
-		for _, other := range p.Nodes[:i] {
-			shared := false
-			for network := range project.Services[p.Nodes[i]].Networks {
-				_, both := project.Services[other].Networks[network]
-				shared = shared || both
-			}
-			if !shared {
-				d.Errorf("put both on one network", []any{&p.Nodes[i], p}, "%s and %s have no network in common", other,
-					p.Nodes[i])
-			}
+// checkAlone reports a service that no fault can strike alone, and returns false for it.
+func (p *Project) checkAlone(name *string, service types.ServiceConfig, d *strictyaml.Document) bool {
+	switch at := []any{name, &p.Nodes, p}; {
+	case service.GetScale() != 1:
+		d.Errorf("write a service for each node", at, "the service %s has %d containers, but a node is one", *name,
+			service.GetScale())
+	case service.NetworkMode != "" || service.Pid != "":
+		d.Errorf("remove network_mode and pid from the service", at, "%s shares the network or the processes of "+
+			"something else, so that no fault can strike it alone", *name)
+	default:
+		return true
+	}
+	return false
+}
+
+// checkNetworks reports the others that no network connects with a service: no fault could cut the
+// link between them.
+func (p *Project) checkNetworks(name *string, others []string, d *strictyaml.Document) {
+	for _, other := range others {
+		shared := false
+		for network := range p.project.Services[*name].Networks {
+			_, both := p.project.Services[other].Networks[network]
+			shared = shared || both
+		}
+		if !shared {
+			d.Errorf("put both on one network", []any{name, p}, "%s and %s have no network in common", other, *name)
 		}
 	}
 }
