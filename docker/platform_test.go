@@ -12,7 +12,7 @@ import (
 	"testing/fstest"
 )
 
-// Without Go, a schism with shared libraries cannot get into a pod, and says how to get another one.
+// Without Go, a schism with shared libraries cannot get into a pod. The error has the cure.
 func TestCheckStatic(t *testing.T) {
 	const dynamic = "/bin/sh"
 	if err := CheckStatic(dynamic); err != nil {

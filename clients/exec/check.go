@@ -11,6 +11,7 @@ import (
 	"schism/clients"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/reasons"
 	"schism/internal/trial"
 	"schism/workload"
 )
@@ -35,7 +36,11 @@ type Checkup struct {
 	id      int64
 	wrong   int
 	served  bool
+	refused reasons.Count
 }
+
+// Refusals returns the main reasons that the program gave for fail and info.
+func (c *Checkup) Refusals() string { return c.refused.ByNode() }
 
 // Served reports whether any operation took effect.
 func (c *Checkup) Served() bool { return c.served }
@@ -134,6 +139,9 @@ func (c *Checkup) ask(ctx context.Context, r request, timeout time.Duration) (re
 	}
 	fmt.Fprintf(c.Out, "← %s\n", excerptOf(bytes.TrimSpace(line), 300))
 	answer, err := decode(line, r.ID)
+	if err == nil && answer.Type != history.OK {
+		c.refused.Add("", "", answer.reason())
+	}
 	if c.program.hear(); err == nil && c.program.unasked() != nil {
 		err = broke("it wrote more than one line: %s", excerpt(c.program.unasked()))
 	}

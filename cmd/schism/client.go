@@ -131,6 +131,9 @@ func checkEach(cmd *cobra.Command, nodes []cluster.Node, c *exec.Checkup) error 
 		wrong, err := c.Run(cmd.Context())
 		if err == nil && !c.Served() && i+1 < len(nodes) {
 			fmt.Fprintf(cmd.OutOrStdout(), "%s executes nothing; trying %s\n", n.Name, nodes[i+1].Name)
+			if why := c.Refusals(); why != "" {
+				fmt.Fprintf(cmd.OutOrStdout(), "  %s\n", why)
+			}
 			continue
 		}
 		_, _ = printed.WriteTo(cmd.OutOrStdout())
