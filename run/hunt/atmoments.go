@@ -96,8 +96,8 @@ func (w *writer) waitFor(m *moment, c census.Cause) time.Duration {
 }
 
 // cause chooses what is to provoke a moment: the causes that the run can have take turns. Its Fault
-// is empty if there is none. What came without a fault may have been part of the first start, so
-// faults come first.
+// is empty if there is none. A line that came without a fault may have been part of the first
+// start, so its first strike has one if it can.
 func (w *writer) cause(m *moment) (census.Cause, nemesis.Class) {
 	var longest time.Duration
 	for i := range m.Causes {
@@ -107,7 +107,7 @@ func (w *writer) cause(m *moment) (census.Cause, nemesis.Class) {
 		if name == "power-loss" && !w.may(name) {
 			name, c.Fault = "kill", "kill:"+nodes
 		}
-		if w.may(name) {
+		if w.may(name) || name == "" && (m.Call != "" || m.Struck > 0) {
 			return c, classOf(name)
 		}
 	}
