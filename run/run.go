@@ -412,6 +412,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 		return 0, err
 	}
 	waiting.Next(ctx, fmt.Sprintf("the clients and faults, %v at most", r.s.Workload.Duration))
+	defer r.takeCensus(faults)()
 	running, stop := clock.WithTimeout(ctx, r.s.Workload.Duration)
 	defer stop()
 	struck := make(chan error, 1)

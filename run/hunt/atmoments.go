@@ -49,6 +49,9 @@ func (d *draft) withMoments(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	if len(steps) == 0 {
 		return nil
 	}
+	if w.chance(50) {
+		w.registers()
+	}
 	w.writeOnce(30)                                  // or later writes cover what a crash has lost
 	one, _ := own.with("[" + w.inOrder(steps) + "]") // else the run has episodes
 	return one

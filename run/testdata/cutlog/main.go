@@ -13,7 +13,7 @@ import (
 	"sync"
 )
 
-const snapshotEvery = 200 // writes
+const snapshotEvery = 50 // writes
 
 type store struct {
 	mu     sync.Mutex
