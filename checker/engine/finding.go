@@ -32,8 +32,10 @@ func Explain(h *history.History, noun string, all []Key, guard *search.Guard, en
 			continue
 		}
 		findings[i] = k.Explain(Budget{Guard: guard, Time: time.Until(end) / time.Duration(len(all)-i)})
-		for _, f := range findings[i] {
-			on[f.Name]++
+		for n, f := range findings[i] {
+			if !slices.ContainsFunc(findings[i][:n], func(other *Finding) bool { return other.Name == f.Name }) {
+				on[f.Name]++
+			}
 			lost[f.Name] += f.Lost
 		}
 		if len(findings[i]) > 0 {

@@ -12,6 +12,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
+	"schism/scenario"
 )
 
 // A hunt sees no causes, only what a run had and what it showed. So a finding explains an anomaly
@@ -163,6 +164,15 @@ func (s *State) cause(anomaly string, has []string) (best *Finding) {
 		}
 	}
 	return best
+}
+
+// looksPast reports whether a run of the search goes on after its first anomaly. That may be a
+// known one, which would hide others. But a broken system can take minutes to end a run, so half of
+// the runs stop, if later ones can avoid what is known.
+func (s *State) looksPast(run *scenario.Scenario) bool {
+	return len(s.Ignore) > 0 || slices.ContainsFunc(s.Findings, func(f *Finding) bool {
+		return f.Stage > shrinkingFaults && (len(f.Needs) == 0 || run.Seed%2 == 0)
+	})
 }
 
 // assign adds a run to the findings that explain its anomalies. The worst anomaly that none explains

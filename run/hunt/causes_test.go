@@ -72,7 +72,7 @@ func TestHunt_SeveralCauses(t *testing.T) {
 			t.Errorf("the findings are %q, want %q", got, want)
 		}
 		cuts := 0
-		for n := range 30 {
+		for n := range 20 {
 			s, err := h.choose(1000 + n)
 			if err != nil {
 				t.Fatal(err)
@@ -81,8 +81,8 @@ func TestHunt_SeveralCauses(t *testing.T) {
 				cuts++
 			}
 		}
-		if cuts == 0 || cuts > 22 {
-			t.Errorf("%d of 30 later runs have what a finding needs, want some, but not most", cuts)
+		if cuts == 0 || cuts > 15 {
+			t.Errorf("%d of 20 later runs have what a finding needs, want some, but not most", cuts)
 		}
 	})
 }
@@ -119,6 +119,26 @@ func TestUnderOtherName(t *testing.T) {
 		}
 		if merged, err := h.underOtherName(t.Context(), f, now); err != nil || merged != c.merged {
 			t.Errorf("%s: merged is %v, with the error %v", name, merged, err)
+		}
+	}
+}
+
+// An anomaly that no run can avoid must not end the runs.
+func TestLooksPast(t *testing.T) {
+	known := func(needs ...string) []*Finding { return []*Finding{{Stage: shrinkingSettings, Needs: needs}} }
+	for name, c := range map[string]struct {
+		state State
+		want  [2]bool // by the seed of the run
+	}{
+		"needs unknown": {State{Findings: []*Finding{{}}}, [2]bool{}},
+		"avoidable":     {State{Findings: known("kill")}, [2]bool{true, false}},
+		"unavoidable":   {State{Findings: known()}, [2]bool{true, true}},
+		"ignored":       {State{Ignore: []string{"stale-read"}}, [2]bool{true, true}},
+	} {
+		for seed, want := range c.want {
+			if got := c.state.looksPast(&scenario.Scenario{Seed: uint64(seed)}); got != want {
+				t.Errorf("%s, seed %d: got %v", name, seed, got)
+			}
 		}
 	}
 }

@@ -89,15 +89,14 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 	return h.run(ctx, state)
 }
 
-// playWhole is the player of real runs. Repetitions run as `schism run` would run their file. A run
-// of the search stops at its first anomaly, unless that may be a known one, which would hide others.
+// playWhole is the player of real runs. Repetitions run as `schism run` would run their file.
 func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
 	o := h.o.Run
 	o.Out = dir
 	if on != nil {
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
-		h.locked(func() { o.StopOnAnomaly = len(h.state.Findings)+len(h.state.Ignore) == 0 })
+		h.locked(func() { o.StopOnAnomaly = !h.state.looksPast(s) })
 	}
 	outcome, err := run.Run(ctx, s, o)
 	if err != nil {

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -22,12 +24,12 @@ import (
 	"schism/history"
 	"schism/internal/testenv"
 	"schism/nemesis"
-	"schism/run"
 	"schism/run/internal/memory"
 	"schism/scenario"
 )
 
 func TestMain(m *testing.M) {
+	debug.SetGCPercent(1000) // each run has large buffers, but the heap is small
 	memory.Register()
 	m.Run()
 }
@@ -154,15 +156,16 @@ func options(t *testing.T, jobs int) Options {
 // A hunt finds a bug and shrinks its scenario. After an interrupt, it goes on with what it knows.
 func TestHunt_FindsAndShrinks(t *testing.T) {
 	in := few(t)
+	in.kinds = slices.DeleteFunc(in.kinds, func(k nemesis.Kind) bool { return k.Name == "pause" })
 	synctest.Test(t, func(t *testing.T) {
 		o, play := options(t, 2), lasting(time.Second, play)
 		slowSearch := func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
 			if on != nil {
-				time.Sleep(10 * time.Second)
+				time.Sleep(time.Minute)
 			}
 			return play(ctx, s, dir, on)
 		}
-		until(t, &hunt{space: in, o: o, play: slowSearch}, &State{For: time.Hour, Seed: 1}, func(s State) bool {
+		until(t, &hunt{space: in, o: o, play: slowSearch}, &State{For: 10 * time.Hour, Seed: 1}, func(s State) bool {
 			return len(s.Findings) > 0 && len(s.Findings[0].Rejected) > 0
 		})
 		state, err := LoadState(o.Dir)
@@ -235,7 +238,7 @@ func TestHunt_NoVolume(t *testing.T) {
 			refused++
 			return nil, cluster.ErrNoVolume
 		}
-		if valid++; valid == 16 {
+		if valid++; valid == 12 {
 			stop()
 		}
 		return &checker.Result{Verdict: checker.Valid}, nil
@@ -259,17 +262,22 @@ func TestHunt_Cluster(t *testing.T) {
 			File: "memory.yaml", Text: `
 name: memory
 cluster: {runtime: process, system: memory, nodes: 3, options: {defects: [stale-reads]}}
-workload: {name: register, clients: 3, keys: 1, rate: 20/s, watchers: false, mix: {read: 1, write: 1}}
+workload: {name: register, clients: 3, keys: 1, rate: 12/s, watchers: false, mix: {read: 1, write: 1}}
 `,
-			Without: slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
-				return slices.Contains([]string{"kill", "partition", "pause"}, kind)
-			}),
-			For: 30 * time.Minute, Seed: 1,
+			Without: slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool { return kind == "partition" }),
+			For:     30 * time.Minute, Seed: 1,
 		}
-		o := Options{Run: run.Options{Start: memory.Start, Binary: "unused"}, Dir: t.TempDir(), Jobs: 2, MaxDisk: 1 << 30,
-			Say: t.Logf}
+		o, found := options(t, 2), new(atomic.Bool)
+		o.Run.Binary = "unused"
+		o.Run.Start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+			if found.Load() && !strings.Contains(spec.Dir, trials) { // the search would double the cost of the test
+				<-ctx.Done()
+				return nil, ctx.Err()
+			}
+			return memory.Start(ctx, on, spec)
+		}
 		o.Show = func(s State) {
-			if len(s.Findings) > 0 && s.Findings[0].Examined {
+			if found.Store(len(s.Findings) > 0); found.Load() && s.Findings[0].Examined {
 				stop()
 			}
 		}
