@@ -175,8 +175,8 @@ func (s *State) looksPast(run *scenario.Scenario) bool {
 	})
 }
 
-// assign adds a run to the findings that explain its anomalies. The worst anomaly that none explains
-// makes a new finding.
+// assign adds a run to the findings that explain its anomalies. The worst anomaly that none
+// explains makes a new finding.
 func (h *hunt) assign(n int) {
 	seen := h.state.Seen[n]
 	for _, name := range seen.Anomalies {

@@ -37,9 +37,9 @@ func on(anomaly string, kinds ...string) bug {
 	}
 }
 
-// One cause has two kinds of faults, and two anomalies, one of which depends on the workload. Another
-// cause has one of these anomalies too, and a third one is ignored. The hunt searches for half of the
-// time, and avoids what it knows.
+// One cause has two kinds of faults, and two anomalies, one of which depends on the workload.
+// Another cause has one of these anomalies too, and a third one is ignored. The hunt searches for
+// half of the time, and avoids what it knows.
 func TestHunt_SeveralCauses(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {

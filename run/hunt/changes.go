@@ -192,8 +192,8 @@ func put(doc *yaml.Node, section, name, value string) {
 }
 
 // droppable returns the paths of the settings that have a usual value to return to. The cluster's
-// command, the client and the checks say what is tested, and have none. Without a rate, a run has no
-// limit.
+// command, the client and the checks say what is tested, and have none. Without a rate, a run has
+// no limit.
 func droppable(doc *yaml.Node) (paths []string) {
 	kept := []string{"name", "clients", "keys", "duration", "rate", "stop"}
 	for _, section := range []string{"cluster.options", "workload"} {

@@ -13,9 +13,9 @@ import (
 	"schism/scenario"
 )
 
-// fewerFaults returns edits that remove faults, the boldest first: all of them, all episodes but the
-// last, halves of the episodes, and then single faults. A scenario ends where its anomaly showed, so
-// the last episode is the most likely cause.
+// fewerFaults returns edits that remove faults, the boldest first: all of them, all episodes but
+// the last, halves of the episodes, and then single faults. A scenario ends where its anomaly
+// showed, so the last episode is the most likely cause.
 func fewerFaults(s *scenario.Scenario, doc *yaml.Node) []edit {
 	edits, all := append(withoutAll(s, doc), onlyLast(s, doc)...), episodes(doc)
 	if len(all) > 1 {

@@ -62,8 +62,8 @@ func surveyed(t *testing.T, text string, set ...string) *space {
 	return s
 }
 
-// bug returns the anomaly that a fault causes inside another one, or "". around is empty if there is
-// no other one.
+// bug returns the anomaly that a fault causes inside another one, or "". around is empty if there
+// is no other one.
 type bug func(s *scenario.Scenario, kind, around string) string
 
 // buggy returns a system with bugs. The faults after the first anomaly do not strike.

@@ -86,8 +86,8 @@ func (c sluggish) StartNode(ctx context.Context, node string) error {
 	return c.Cluster.StartNode(ctx, node)
 }
 
-// A restarted node gets as long as the cluster needed to start, also in a later run on that cluster.
-// The next scenarios wait longer for a leader.
+// A restarted node gets as long as the cluster needed to start, also in a later run on that
+// cluster. The next scenarios wait longer for a leader.
 func TestHunt_SlowStart(t *testing.T) {
 	const text = `
 name: slow

@@ -109,8 +109,9 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 	return nil
 }
 
-// smaller adopts the first change after which the anomaly still comes back, and returns the scenario
-// after it; or nil. A single run is not enough: the anomaly would become rarer with each lucky step.
+// smaller adopts the first change after which the anomaly still comes back, and returns the
+// scenario after it; or nil. A single run is not enough: the anomaly would become rarer with each
+// lucky step.
 //
 // Settings of the user stay. Without `fsync: always`, a system loses writes for another reason.
 func (h *hunt) smaller(ctx context.Context, f *Finding, now *small) (*small, error) {

@@ -57,7 +57,8 @@ type Finding struct {
 	Earlier []int `json:"earlier,omitempty"`
 	// After is the time of the hunt at which the first of them found it.
 	After time.Duration `json:"after"`
-	// Share is the part of the repetitions of its first scenario that found it; 0: it has not come back.
+	// Share is the part of the repetitions of its first scenario that found it; 0: it has not come
+	// back.
 	Share float64 `json:"share,omitempty"`
 	// Stage is how many stages of its examination are over.
 	Stage int `json:"stage,omitempty"`
