@@ -206,7 +206,7 @@ func (c *Cluster) forwarders() (names []string) {
 	return names
 }
 
-// isNode reports whether a service runs as nodes do, with a holder. So do those whose links faults cut.
+// isNode reports whether a service has a holder: the nodes do, and services that faults name.
 func (c *Cluster) isNode(service string) bool {
 	return slices.Contains(c.spec.Nodes, service) || slices.Contains(c.spec.Services, service)
 }

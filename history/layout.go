@@ -2,7 +2,7 @@ package history
 
 import "slices"
 
-// Clients stands for all clients where a fault names the ends of links, unless a node has this name.
+// Clients stands for all clients at the end of a link, unless a node has this name.
 const Clients = "clients"
 
 // Layout says what the nodes are for. In the zero value, every node serves clients and holds data.

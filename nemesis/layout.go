@@ -9,8 +9,8 @@ import (
 	"schism/history"
 )
 
-// withOutsiders is a fault of links whose ends can also be outsiders: the clients, and services that
-// are no nodes. A fault must name them, because no selector picks them.
+// withOutsiders is a fault of links whose ends can also be outsiders: the clients, and services
+// that are no nodes. A fault must name them, because no selector picks them.
 type withOutsiders interface {
 	// checkWith is Check with outsiders.
 	checkWith(nodes, outsiders []string, d *strictyaml.Document)
@@ -88,7 +88,7 @@ func (s *Step) checkFault(nodes []string, l history.Layout, d *strictyaml.Docume
 	}
 }
 
-// checkPool reports nodes that are not made for the step, such as one without data for a disk fault.
+// checkPool reports nodes that do not suit the step, such as one without data for a disk fault.
 func (s *Step) checkPool(nodes []string, l history.Layout, d *strictyaml.Document) {
 	if len(l.DataAt) == 0 {
 		return

@@ -10,8 +10,8 @@ import (
 // serving are the nodes that serve clients.
 func (r *run) serving() []string { return r.s.Layout().Serving(r.s.Nodes()) }
 
-// forClients returns a node as drivers and client programs see it. With links, they reach it through
-// a proxy.
+// forClients returns a node as drivers and client programs see it. With links, they reach it
+// through a proxy.
 func (r *run) forClients(name string, links *clientlink.Links) cluster.Node {
 	if links == nil && len(r.s.Layout().ClientsAt) == 0 {
 		return r.node(name)

@@ -1,10 +1,14 @@
 package run
 
 import (
+	"path/filepath"
 	"slices"
 	"testing"
 
 	"schism/checker"
+	"schism/cluster/clustertest"
+	"schism/internal/testenv"
+	"schism/run/runtest"
 )
 
 // TestRun_Layout has clients at other nodes than the data.
@@ -40,4 +44,20 @@ func TestRun_Layout(t *testing.T) {
 			again(t, outcome)
 		})
 	}
+}
+
+// TestRun_ComposeServices cuts a node off from a service of a compose file that is no node.
+func TestRun_ComposeServices(t *testing.T) {
+	clustertest.Parallel(t)
+	testenv.Need(t, "slow", nil)
+	runtest.NeedCompose(t)
+	s := loadScenario(t, filepath.Join(composeFolder(t, sound), "scenario.yaml"), "require.refused=[]",
+		"cluster.clients-at=[db1, db2]", "cluster.data-at=[db1, db2, db3]",
+		"nemesis=[{at: 1s, for: 3s, partition: [db1, [rest, proxy, clients]]}, {at: 5s, wait: 2s}]")
+	outcome, h := mustRun(t.Context(), t, s, options(t, ""))
+	if f := h.Faults[0]; f.Bit == nil || !*f.Bit || f.Healed < 0 || len(outcome.Result.Anomalies) > 0 ||
+		!slices.Contains(f.Resolved().Cut, [2]string{"db1", "proxy"}) {
+		t.Errorf("%v, with the fault %+v", outcome.Result.Why, f)
+	}
+	again(t, outcome)
 }

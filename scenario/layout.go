@@ -6,7 +6,6 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"schism/clients/exec"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -96,8 +95,8 @@ func (s *Scenario) Program(binary string) cluster.Program {
 
 // clientPortName is the name of the port to which clients connect.
 func (s *Scenario) clientPortName() string {
-	if program, ok := s.Client.Options.(*exec.Driver); ok {
-		return program.Port
+	if port := s.Client.namedPort(); port != nil {
+		return *port
 	}
 	return cluster.ClientPort
 }

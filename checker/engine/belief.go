@@ -100,8 +100,8 @@ func (x observed) role(node string, at time.Duration) (role history.Role, known 
 	return role, known
 }
 
-// cutOff returns what an active partition separated the node from: a service, "the majority", or the
-// names of the other half of the nodes. It is empty if the node was in a majority.
+// cutOff returns what an active partition separated the node from: a service, "the majority", or
+// the names of the other half of the nodes. It is empty if the node was in a majority.
 func (x observed) cutOff(node string, at time.Duration) string {
 	for i := range x.h.Faults {
 		f := &x.h.Faults[i]

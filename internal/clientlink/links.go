@@ -75,7 +75,7 @@ func (h *Hold) Release() {
 	l.change(func() { l.holds = slices.DeleteFunc(l.holds, func(other *Hold) bool { return other == h }) })
 }
 
-// Felt returns what the fault has done so far. shared is true if another one holds any of its links.
+// Felt returns what the fault has done so far. shared is true if another one holds a link too.
 func (h *Hold) Felt() (f Felt, shared bool) {
 	h.of.mu.Lock()
 	defer h.of.mu.Unlock()

@@ -19,7 +19,7 @@ const (
 	messageSize  = 32 << 10
 )
 
-// proxyFailed is the incident of a proxy that does not work. Its clients are cut off without a fault.
+// proxyFailed is the incident of a broken proxy, whose clients are cut off without a fault.
 const proxyFailed cluster.IncidentKind = "client-proxy"
 
 // Address returns the address at which clients reach a port of a node. target is its real one.
