@@ -16,7 +16,7 @@ workload:
   clients: 10
   rate: 200/s
   keys: 10
-  duration: 12m # maximum
+  duration: 1h # maximum
   stop: after-faults
   timeout: 1s
   mix: {read: 1, append: 1}
