@@ -230,8 +230,9 @@ func TestDecode_Errors(t *testing.T) {
 		"- {at: 1s, kill: n1, until: leader, for: 1s}": "s.yaml:2:39: a fault has either " +
 			"for or until, not both",
 		"- {at: 1s, kill: n1, until: a leader}": `s.yaml:2:31: unknown condition ` +
-			`"a leader" (known: leader, leader changed, leader == n1, leader != n1, the same with region-leader, fired ` +
-			`ack.hold, fired ack.hold at n1 4 times, 3 hold NAME, answered NAME, {log: PATTERN}, {before: fsync})`,
+			`"a leader" (known: written, leader, leader changed, leader == n1, leader != n1, the same with ` +
+			`region-leader, fired ack.hold, ` +
+			`fired ack.hold at n1 4 times, 3 hold NAME, answered NAME, {log: PATTERN}, {before: fsync})`,
 		"- {at: 1s, sequence: [{until: leader != n8, within: 1s}]}": `s.yaml:2:33: unknown node "n8": ` +
 			`the cluster has 5 nodes (the nodes are n1 to n5)`,
 		"- {at: 1s, failpoint: {name: a, at: n1}}": "s.yaml:2:25: a failpoint needs " +

@@ -37,3 +37,16 @@ func TestRun_NodeThatNeverCatchesUp(t *testing.T) {
 		})
 	}
 }
+
+// With large values, a snapshot takes long. A node is stuck only after much more time.
+func TestRun_LagWithLargeValues(t *testing.T) {
+	for defect, want := range map[string]checker.Verdict{
+		"deposed-loads": checker.Valid, "deposed-stuck": checker.Invalid,
+	} {
+		virtually(t, defect, func(t *testing.T) {
+			s := cutLeader(t, "cluster.nodes=3", "workload.largest-value=1000", "cluster.options.defects=["+defect+"]")
+			outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
+			wantVerdict(t, outcome.Result, want, "")
+		})
+	}
+}

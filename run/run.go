@@ -256,6 +256,10 @@ func (r *run) start(ctx context.Context) error {
 	// A system that starts slowly also needs its time to recover.
 	r.bounds.ready = max(r.bounds.ready, program.Ready.Within)
 	r.bounds.recover = max(r.bounds.recover, program.Ready.Within)
+	size, _ := r.s.Workload.Size()
+	if size > 0 {
+		r.bounds.recover = max(r.bounds.recover, observer.BulkyStuckFor+usualBounds().recover)
+	}
 	start := r.o.Start
 	if start == nil {
 		start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
@@ -274,7 +278,7 @@ func (r *run) start(ctx context.Context) error {
 	system, _ := r.s.Cluster.Options.(systems.Leader)
 	r.watch = observer.New(observer.Config{
 		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(), Layout: layout,
-		Stall: r.s.LivenessLimits().Stall, Absent: r.absent, Hang: r.hang, Log: r.log,
+		Stall: r.s.LivenessLimits().Stall, Absent: r.absent, Hang: r.hang, Log: r.log, Bulky: size > 0,
 	})
 	r.view.setLeaders(r.watch.Leaders)
 	return nil

@@ -91,9 +91,9 @@ func (w *writer) writeOnce(perSecond float64) {
 // largeValues lets a node fall behind by megabytes. Half of the values stay small, so a store that
 // refuses large ones is still tested.
 func (w *writer) largeValues() []string {
-	// The values are a seventh of this on average, so clients write 3 MB a second or less.
-	const largestTimesRate = 32 << 20
-	w.choose("workload.rate", pick(w.random, []string{"30/s", "120/s"}))
+	// The values are a seventh of this on average, so clients write about 2 MB a second.
+	const largestTimesRate = 16 << 20
+	w.choose("workload.rate", pick(w.random, []string{"16/s", "80/s"}))
 	if w.registers() && w.calm.Workload.Rate > 0 && w.calm.Workload.LargestValue == 0 {
 		w.writeOnce(100)
 		w.patientClients(6 * time.Second)

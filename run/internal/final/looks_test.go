@@ -62,7 +62,7 @@ func TestFinalLooks_EmptiesQueue(t *testing.T) {
 		}, asked: 21},
 		"no answer": {next: func(int) workload.Answer {
 			return workload.Answer{Kind: history.Fail, Error: "no quorum"}
-		}, asked: 2, missing: "the final read of x did not end, and brought nothing new for 300ms: n1: no quorum"},
+		}, asked: 2, missing: "the final read of x did not end, and brought nothing new for 300ms: n1: 5× no quorum"},
 		"the same again and again": {next: func(int) workload.Answer {
 			time.Sleep(time.Millisecond)
 			return message(7)

@@ -15,6 +15,7 @@ import (
 type driver struct{}
 
 func (*driver) Operations() clients.Operations      { return clients.Of(history.ModelCASRegister) }
+func (*driver) StoresPadding()                      {}
 func (*driver) Dial(n cluster.Node) workload.Client { return client{n} }
 
 type client struct{ to cluster.Node }

@@ -18,6 +18,7 @@ const (
 	deposedSlow   = "deposed-slow"   // it applies one entry in each slowApply
 	deposedAstray = "deposed-astray" // it follows no leader any more
 	deposedLate   = "deposed-late"   // it follows the next leader only after backOff
+	deposedLoads  = "deposed-loads"  // no defect: it applies nothing for loadTime
 	deposedSkips  = "deposed-skips"  // it skips the entries that it has missed
 	wedged        = "wedged"         // all leaders but the first refuse writes
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
@@ -25,7 +26,7 @@ const (
 )
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
-	wedged, leaderOnly, noFailover}
+	deposedLoads, wedged, leaderOnly, noFailover}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -33,6 +34,7 @@ const (
 	// election is how long a majority needs to elect a leader.
 	election  = 300 * time.Millisecond
 	slowApply = 7 * time.Second
+	loadTime  = 45 * time.Second
 	backOff   = 100 * time.Second
 )
 
@@ -50,6 +52,7 @@ type node struct {
 	term    uint64
 	leader  string
 	deposed bool
+	loaded  time.Time // until then it applies nothing
 	away    time.Time // until then it follows no leader
 	applied int       // entries of the log
 	last    time.Time // when it applied the last of them
@@ -131,6 +134,9 @@ func (c *Cluster) step() {
 // depose lets a leader learn that another node leads.
 func (c *Cluster) depose(n *node) {
 	n.deposed, n.leader = true, ""
+	if c.has(deposedLoads) {
+		n.loaded = time.Now().Add(loadTime)
+	}
 	switch {
 	case c.has(deposedAstray):
 		n.away = time.Now().Add(24 * time.Hour)
@@ -143,7 +149,7 @@ func (c *Cluster) depose(n *node) {
 
 func (c *Cluster) apply(n *node) {
 	for _, e := range c.log[n.applied:] {
-		if n.deposed && (c.has(deposedStuck) || c.has(deposedSlow) && time.Since(n.last) < slowApply) {
+		if time.Now().Before(n.loaded) || n.deposed && (c.has(deposedStuck) || c.has(deposedSlow) && time.Since(n.last) < slowApply) {
 			return
 		}
 		n.data[e.key], n.last = e.value, time.Now()

@@ -28,7 +28,7 @@ func (o *Observer) note(node string, status systems.Status) {
 	for _, other := range o.still {
 		behind = behind || other.status.Applied > status.Applied
 	}
-	if !behind || !s.behind || s.status.Applied != status.Applied {
+	if !behind || !s.behind || s.status.Applied != status.Applied || o.Bulky && s.status.Term != status.Term {
 		s = standstill{since: now}
 	}
 	s.status, s.behind, s.last, s.answers = status, behind, now, s.answers+1
@@ -84,13 +84,17 @@ func (o *Observer) recovery(seen map[string]sighting) Recovery {
 	return r
 }
 
+// BulkyStuckFor is how long a node must follow one leader in vain, if values are large.
+const BulkyStuckFor = 3 * nodes.StuckFor
+
 // lag returns what is known about a node that is behind.
 func (o *Observer) lag(node string, r Recovery) history.Lag {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	s := o.still[node]
+	follows := s.status.Leader == r.Leader && (!o.Bulky || s.last.Sub(s.since) >= BulkyStuckFor)
 	return history.Lag{
-		Applied: s.status.Applied, Committed: r.Commit, Leader: r.Leader, Follows: s.status.Leader == r.Leader,
+		Applied: s.status.Applied, Committed: r.Commit, Leader: r.Leader, Follows: follows,
 		Still: s.last.Sub(s.since), Answers: s.answers,
 	}
 }
@@ -102,7 +106,7 @@ const linkWait = 5 * time.Second
 // restart such a node, so that it is healthy at the end. An error comes from writing the history.
 func (o *Observer) WatchLags(ctx context.Context) error {
 	recorded := make(map[string]time.Time)
-	for wait.For(ctx, lagPoll) {
+	for !o.Bulky && wait.For(ctx, lagPoll) {
 		for _, node := range o.holding {
 			lag, stuck := o.stuck(node)
 			if !stuck || time.Since(recorded[node]) < nodes.StuckFor {

@@ -64,6 +64,9 @@ type Config struct {
 	Absent  func(node string) bool // reports nodes that the run no longer waits for; nil: none
 	Hang    func() time.Duration   // how long the disk has been busy with one write; nil: it never hangs
 	Log     Log
+	// Bulky is true if values are large. A correct node may then apply nothing for long, while it
+	// receives a snapshot. Each new leader begins that transfer again.
+	Bulky bool
 }
 
 // Observer polls every node for its role and records each change. Selectors, log lines and the
