@@ -149,7 +149,8 @@ func (c *Cluster) depose(n *node) {
 
 func (c *Cluster) apply(n *node) {
 	for _, e := range c.log[n.applied:] {
-		if time.Now().Before(n.loaded) || n.deposed && (c.has(deposedStuck) || c.has(deposedSlow) && time.Since(n.last) < slowApply) {
+		if time.Now().Before(n.loaded) ||
+			n.deposed && (c.has(deposedStuck) || c.has(deposedSlow) && time.Since(n.last) < slowApply) {
 			return
 		}
 		n.data[e.key], n.last = e.value, time.Now()
