@@ -52,7 +52,8 @@ func (d *draft) withMoments(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	if w.chance(50) {
 		w.registers()
 	}
-	w.writeOnce(30)                                  // or later writes cover what a crash has lost
+	// Otherwise later writes cover what a crash has lost.
+	w.writeOnce(30)
 	one, _ := own.with("[" + w.inOrder(steps) + "]") // else the run has episodes
 	return one
 }

@@ -125,9 +125,8 @@ func (all moments) only(calls bool) moments {
 	return slices.DeleteFunc(slices.Clone(all), func(m *moment) bool { return (m.Call != "") != calls })
 }
 
-// due returns copies of the moments that the hunt can provoke, in the order in which it should strike
-// at them: those that it has tried least, and of these the rare ones. A line that may not come again
-// waits longer.
+// due returns copies of the moments that the hunt can provoke, the most urgent first: those that it
+// has tried least, and of these the rare ones. A line that may not come again waits longer.
 func (all moments) due() (due moments) {
 	for _, m := range all {
 		own := *m
