@@ -77,7 +77,7 @@ func (d *Diagnosis) runtime(ctx context.Context, kind scenario.RuntimeKind, bina
 	}
 	d.Findings = append(d.Findings, f)
 	if n, several := r.(networked); several {
-		f := Finding{Name: "network " + kind.Name}
+		f := Finding{Name: "network " + kind.Name, Without: "child processes have no fixed ports, and lose no packets"}
 		f.Seen, f.Err = n.DescribeNetwork()
 		d.Findings = append(d.Findings, f)
 	}

@@ -115,9 +115,6 @@ func (c *Checkup) try(ctx context.Context, t trial.Trial) {
 		c.complain(err)
 	case r.Node != nil && r.answeredBy(c.Node, c.Driver.port()) == "" && len(c.Node.Cluster.Nodes()) > 1:
 		c.complain(fmt.Errorf("there is no node %v: write a name or an address of SCHISM_NODES", r.Node))
-	case t.Op.F == history.CAS && c.served && a.Kind != history.OK && a.Error != history.Mismatch && !t.Then && !t.Fresh:
-		c.complain(errors.New("this must be ok; if the store has no cas, add operations: [read, write] to the client " +
-			"in the scenario"))
 	case t.Judge(a) != nil:
 		c.complain(t.Judge(a))
 	}
