@@ -141,6 +141,7 @@ func (s *space) add(k nemesis.Kind) {
 		switch one := s.with((&episode{writer: w, letter: 'a'}).fault(k, nemesis.One)); {
 		case one == nil:
 			continue
+		case k.Form.Class == nemesis.StrainsLinks && len(one.Nodes()) == 1: // it has no links
 		case one.Nemesis.OnDisk():
 			s.ofDisks = append(s.ofDisks, k)
 		default:

@@ -219,3 +219,14 @@ func TestDraw_Lessons(t *testing.T) {
 		}
 	}
 }
+
+// A single node has no links, so their faults would only make runs vacuous.
+func TestSurvey_OneNode(t *testing.T) {
+	for text, want := range map[string]bool{"name: a\ncluster: {nodes: 1}": false, "name: a\ncluster: {nodes: 2}": true} {
+		if got := slices.ContainsFunc(surveyed(t, text).kinds, func(k nemesis.Kind) bool {
+			return k.Name == "delay"
+		}); got != want {
+			t.Errorf("%q: the hunt has delays: %t", text, got)
+		}
+	}
+}
