@@ -4,6 +4,7 @@ cluster:
   binary: dqlite-demo
   nodes: 3
   ports: [client, peer]
+  start: in-order # nodes that start together may find the database locked, and exit
   command: >-
     --api {{.Addr "client"}} --db {{.Addr "peer"}} --dir {{.Data}}
     {{if .Joins}}--join {{.First.Addr "peer"}}{{end}}
