@@ -143,8 +143,11 @@ func TestSearch_Limits(t *testing.T) {
 		}
 		t.Log(time.Since(started), check.Message)
 	}
-	if after := runtime.NumGoroutine(); after > before {
-		t.Errorf("%d goroutines, and %d before", after, before)
+	// A goroutine that has reported its end still counts until it has returned.
+	for limit := time.Now().Add(10 * time.Second); runtime.NumGoroutine() > before; time.Sleep(time.Millisecond) {
+		if time.Now().After(limit) {
+			t.Fatalf("%d goroutines 10 s after the check, and %d before", runtime.NumGoroutine(), before)
+		}
 	}
 }
 

@@ -26,7 +26,7 @@ type Found struct {
 
 	System *System // nil: schism does not know it
 	Image  string  // of the nodes, unless the file builds it
-	Port   int     // at which the nodes serve clients; 0: the file does not tell
+	Port   int     // at which the nodes serve clients; 0: the file does not say
 	// OwnPorts says that each node has another port, which a run finds by itself. Port is one of them.
 	OwnPorts bool
 	NodesWhy string   // why the choice of the nodes is a guess; empty: it is none
