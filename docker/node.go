@@ -77,6 +77,11 @@ func (n *node) start(ctx context.Context) error {
 	if !n.current.over() {
 		return errors.New("cannot start it: it is already running")
 	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	ctx, cancel := toTheEnd(ctx)
+	defer cancel()
 	if err := n.renew(ctx); err != nil {
 		return err
 	}
@@ -190,13 +195,16 @@ func (n *node) awaitReady(ctx context.Context) error {
 	return nil
 }
 
-// kill returns when the container has exited and its log is complete.
+// kill returns when the container has exited and its log is complete. Like start, it waits for a slow
+// engine even if ctx ends.
 func (n *node) kill(ctx context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.current.over() {
 		return nil
 	}
+	ctx, cancel := toTheEnd(ctx)
+	defer cancel()
 	n.current.ordered.Store(true)
 	if err := n.cluster.runtime.killContainer(ctx, n.container); err != nil {
 		return fmt.Errorf("cannot kill it: %w", err)

@@ -83,7 +83,11 @@ type Env struct {
 // moment could release the timer first, and start would then stop it for good.
 func (e *Env) start(ctx context.Context, node string) error {
 	e.restarted.Store(node, false)
-	err := e.Cluster.StartNode(ctx, node)
+	starting, started := forUndo(ctx)
+	err := e.Cluster.StartNode(starting, node)
+	started()
+	ctx, cancel := forUndo(ctx)
+	defer cancel()
 	if hurt, ok := e.damaged.find(node); ok {
 		var up bool
 		if up, err = e.startDamaged(ctx, node, hurt, err); !up {

@@ -102,7 +102,7 @@ func (l *callLookout) saw(ctx context.Context) (string, error) {
 
 // close lets the calls go on, even if the run has ended.
 func (l *callLookout) close(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoBound)
+	ctx, cancel := forUndo(ctx)
 	defer cancel()
 	defer l.n.trapped.Delete(l.node)
 	return l.disks.TrapDiskCall(ctx, l.node, cluster.DiskTrap{})

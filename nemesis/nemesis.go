@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,7 +30,7 @@ import (
 const (
 	aimBound   = 10 * time.Second // to find a leader
 	applyBound = 15 * time.Second
-	undoBound  = 20 * time.Second // to undo the fault and to measure that it is gone
+	undoBound  = 20 * time.Second // to undo the fault; then again, to measure that it is gone
 	gonePoll   = 50 * time.Millisecond
 )
 
@@ -273,7 +274,7 @@ func (l *life) end(ctx context.Context) error {
 	if l.over {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoBound)
+	ctx, cancel := forUndo(ctx)
 	defer cancel()
 	if err := l.record(history.Info, history.FaultEnd, nil, "", nil); err != nil {
 		return err
@@ -285,17 +286,27 @@ func (l *life) end(ctx context.Context) error {
 	}
 	kind := history.OK
 	if !gone {
-		kind = history.Fail
-		l.say("▌ %s could not be undone: %s", l.kind, errors.Join(err, errors.New(seen)))
+		if kind = history.Fail; err != nil {
+			seen = strings.TrimSuffix(strings.ReplaceAll(err.Error(), "\n", "; ")+"; "+seen, "; ")
+		}
+		l.say("▌ %s could not be undone: %s", l.kind, seen)
 	} else {
 		l.say("▌ %s over: %s", l.kind, seen)
 	}
 	return l.record(kind, history.FaultHealed, &gone, seen, err)
 }
 
+// forUndo returns a context for one step of ending a fault. Each step has the whole limit: a runtime
+// completes a start or a kill even if that takes longer, and the node is not to blame for this time.
+func forUndo(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithoutCancel(ctx), undoBound)
+}
+
 // awaitGone measures until the effect is gone. It ignores measurements that fail, because a node
 // that is just starting refuses connections for a while.
 func (l *life) awaitGone(ctx context.Context) (gone bool, seen string, err error) {
+	ctx, cancel := forUndo(ctx)
+	defer cancel()
 	for {
 		gone, seen, err = l.strike.Gone(ctx, l.n.Env)
 		if gone && err == nil {

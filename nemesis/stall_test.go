@@ -2,11 +2,16 @@ package nemesis
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"schism/clock"
+	"schism/cluster"
+	"schism/history"
 )
 
 // leaderless is a cluster in which no node ever leads.
@@ -68,6 +73,43 @@ func TestRun_StallExtendsSteps(t *testing.T) {
 					t.Errorf("it took %v, want %v and the stall of %v", took, c.length, stall)
 				}
 			})
+		})
+	}
+}
+
+// slowEngine needs a minute for a start, which it completes in any case.
+type slowEngine struct {
+	*world
+	refusal error
+}
+
+func (s slowEngine) StartNode(ctx context.Context, node string) error {
+	if time.Sleep(time.Minute); s.refusal != nil {
+		return s.refusal
+	}
+	return s.world.StartNode(ctx, node)
+}
+
+func (s slowEngine) State(ctx context.Context, node string) (cluster.State, error) {
+	if err := ctx.Err(); err != nil {
+		return "", err
+	}
+	return s.world.State(ctx, node)
+}
+
+func TestRun_SlowStart(t *testing.T) {
+	for want, refusal := range map[string]error{"running again": nil, "no such image": errors.New("no such image")} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld()
+			env := &Env{Cluster: slowEngine{w, refusal}, Health: w}
+			rec := playIn(t.Context(), t, env, fixedLeader("n2"), "nemesis: [{at: 1s, for: 1s, kill: n1}]")
+			var healed history.Fault
+			if err := json.Unmarshal(rec.events[len(rec.events)-1].Value, &healed); err != nil {
+				t.Fatal(err)
+			}
+			if *healed.Bit != (refusal == nil) || !strings.Contains(healed.Proof, want) {
+				t.Errorf("gone: %t, %q; want %q", *healed.Bit, healed.Proof, want)
+			}
 		})
 	}
 }
