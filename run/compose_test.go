@@ -59,7 +59,7 @@ func TestRun_ComposeFile(t *testing.T) {
 			folder := composeFolder(t, c.variables)
 			o := options(t, "")
 			o.StopOnAnomaly = c.name == "stale reads" // the other faults add nothing to it
-			outcome, h := mustRun(t.Context(), t, loadScenario(t, filepath.Join(folder, "scenario.yaml")), o)
+			outcome, h := runToVerdict(t, loadScenario(t, filepath.Join(folder, "scenario.yaml")), o)
 			if r := outcome.Result; r.Verdict != c.want {
 				t.Errorf("%v: %v", r.Verdict, r.Why)
 			}

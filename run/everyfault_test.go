@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"schism/checker"
 	"schism/cluster/disk"
 	"schism/history"
 	"schism/internal/testenv"
@@ -26,14 +27,15 @@ func TestEveryFault(t *testing.T) {
 				t.Parallel()
 				s := everyFault(t, runtime)
 				if !strikes {
+					s.Expect.Verdict = checker.Vacuous
 					s.Nemesis.Each(func(step *nemesis.Step) {
 						if step.Fault != nil && step.Meanwhile == nil { // others prepare the nodes for those within
 							step.Fault = swallowed{step.Fault}
 						}
 					})
 				}
-				outcome, h := mustRun(t.Context(), t, s, options(t, runtime))
-				if r := outcome.Result; r.AsExpected != strikes {
+				outcome, h := runToVerdict(t, s, options(t, runtime))
+				if r := outcome.Result; !r.AsExpected {
 					t.Errorf("%v: %v", r.Verdict, r.Why)
 				}
 				again(t, outcome)

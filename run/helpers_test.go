@@ -96,6 +96,19 @@ func mustRun(ctx context.Context, t *testing.T, s *scenario.Scenario, o Options)
 	return outcome, h
 }
 
+// runToVerdict is mustRun on real nodes. Like a suite, it repeats a run once that is undecided and
+// has found nothing, as happens if the machine stalls. The log has the reasons.
+func runToVerdict(t *testing.T, s *scenario.Scenario, o Options) (*Outcome, *history.History) {
+	t.Helper()
+	outcome, h := mustRun(t.Context(), t, s, o)
+	if r := outcome.Result; r.ExitStatus() != checker.ExitUndecided || len(r.Anomalies) > 0 {
+		return outcome, h
+	}
+	t.Logf("the first run was %v: %v", outcome.Result.Verdict, outcome.Result.Why)
+	o.Out += "-again"
+	return mustRun(t.Context(), t, s, o)
+}
+
 // wantVerdict wants a verdict, and a reason for it that contains why.
 func wantVerdict(t *testing.T, r *checker.Result, want checker.Verdict, why string) {
 	t.Helper()

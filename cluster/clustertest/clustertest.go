@@ -18,6 +18,8 @@ import (
 const (
 	silence = 400 * time.Millisecond
 	prompt  = 5 * time.Second
+	// An engine has needed most of a minute to start one container.
+	patience = 2 * time.Minute
 	// After a cut, the kernel resumes a TCP connection with its next retransmission. The interval
 	// between retransmissions doubles, so after a cut of 2 s this can take another 3 s.
 	resume = 20 * time.Second

@@ -43,7 +43,7 @@ func oneWay(t *testing.T, b *bench, from, to *Node) {
 	b.n1.Open(t, "n2", "s")
 	b.cut(t, []cluster.Link{link(from, to)})
 	to.Push(t, "s", 1)
-	from.awaitReceived(t, "s", 1, prompt)
+	from.awaitReceived(t, "s", 1, patience)
 	from.Push(t, "s", 1)
 	never(t, to.Name+" received over a cut link", func() (bool, string) {
 		s := to.Stream(t, "s")

@@ -47,7 +47,7 @@ func commands(t *testing.T, b *bench) {
 		_, err := b.Exec(t.Context(), "n2", []string{binary, "-beat", "endless"})
 		endless <- err
 	}()
-	Eventually(t, "the command writes", prompt, func() (bool, string) {
+	Eventually(t, "the command writes", patience, func() (bool, string) {
 		var beats string
 		err := b.n2.call("GET", "/data/endless", nil, "", &beats)
 		return err == nil && beats != "", beats

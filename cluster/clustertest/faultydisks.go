@@ -77,7 +77,7 @@ func killInCall(t *testing.T, b *bench, disks cluster.DiskCalls) {
 		call, err := disks.HeldDiskCall(ctx, "n2")
 		return call.Name == cluster.CallFsync, fmt.Sprint(call, err)
 	}
-	Eventually(t, "the disk holds the fsync", time.Minute, held)
+	Eventually(t, "the disk holds the fsync", patience, held)
 	b.kill(t, b.n2)
 	if still, seen := held(); !still || <-written == nil {
 		t.Errorf("the fsync went on before the node was gone: %s", seen)

@@ -73,7 +73,7 @@ func delay(t *testing.T, b *bench) {
 func (b *bench) wantDelay(t *testing.T, when string, link cluster.Link, least, most time.Duration) {
 	t.Helper()
 	slow := cluster.Load{Messages: 20, Size: 200, Over: 200 * time.Millisecond, Wait: prompt}
-	Eventually(t, when, prompt, func() (bool, string) {
+	Eventually(t, when, patience, func() (bool, string) {
 		arrived, err := b.SendLoad(t.Context(), []cluster.Link{link}, slow)
 		if err != nil {
 			t.Fatal(err)

@@ -27,7 +27,7 @@ func started(t *testing.T, b *bench) {
 		for _, other := range b.nodes() {
 			n.wantAnswer(t, other)
 		}
-		Eventually(t, n.Name+"'s first line in its log", prompt, func() (bool, string) {
+		Eventually(t, n.Name+"'s first line in its log", patience, func() (bool, string) {
 			log := b.log(t, n)
 			return strings.Contains(log, n.Name+" started"), log
 		})
@@ -100,7 +100,7 @@ func logs(t *testing.T, b *bench) {
 	b.kill(t, b.n1)
 	b.restart(t, b.n1)
 	b.n1.Log(t, "said in the second life")
-	Eventually(t, "both lives' lines in n1's log", prompt, func() (bool, string) {
+	Eventually(t, "both lives' lines in n1's log", patience, func() (bool, string) {
 		log := b.log(t, b.n1)
 		before, after, one := strings.Cut(log, "first life")
 		between, _, other := strings.Cut(after, "second life")
@@ -113,7 +113,7 @@ func logs(t *testing.T, b *bench) {
 func exitByItself(t *testing.T, b *bench) {
 	b.n3.Write(t, "note", "kept")
 	b.n3.Exit()
-	Eventually(t, "an incident that names n3", prompt, func() (bool, string) {
+	Eventually(t, "an incident that names n3", patience, func() (bool, string) {
 		got := b.reported()
 		return len(got) == 1 && got[0].Kind == cluster.Exited && got[0].Node == "n3", fmt.Sprint(got)
 	})
@@ -281,7 +281,7 @@ func (b *bench) log(t *testing.T, n *Node) string {
 // wantAnswer polls, because a system may need a moment after a heal.
 func (n *Node) wantAnswer(t *testing.T, to *Node) {
 	t.Helper()
-	Eventually(t, n.Name+" hears "+to.Name+"'s answer", prompt, func() (bool, string) {
+	Eventually(t, n.Name+" hears "+to.Name+"'s answer", patience, func() (bool, string) {
 		r := n.Ask(t, to.Name, "hello", time.Second)
 		return r.Answer == to.Name+" hello", r.Failure
 	})

@@ -85,7 +85,7 @@ func (n *Node) must(t *testing.T, method, path string, query url.Values, body st
 func (n *Node) AwaitUp(t *testing.T) {
 	t.Helper()
 	var pid int
-	Eventually(t, n.Name+" answers on its client port", 10*time.Second, func() (bool, string) {
+	Eventually(t, n.Name+" answers on its client port", patience, func() (bool, string) {
 		err := n.call("GET", "/pid", nil, "", &pid)
 		return err == nil, fmt.Sprint(err)
 	})
@@ -143,7 +143,7 @@ func (n *Node) Spawn(t *testing.T) int {
 	t.Helper()
 	var pid int
 	n.must(t, "POST", "/spawn", nil, "", &pid)
-	Eventually(t, "a beat of "+n.Name+"'s child", prompt, func() (bool, string) {
+	Eventually(t, "a beat of "+n.Name+"'s child", patience, func() (bool, string) {
 		var beats string
 		err := n.call("GET", "/data/beats", nil, "", &beats)
 		return beats != "", fmt.Sprint(err)

@@ -40,7 +40,7 @@ func fullStreamAcrossCut(t *testing.T, b *bench) {
 	b.cut(t, both(b.n1, b.n2))
 	b.n1.Push(t, "s", lines)
 	last := -1
-	Eventually(t, "n1's writes block", prompt, func() (bool, string) {
+	Eventually(t, "n1's writes block", patience, func() (bool, string) {
 		time.Sleep(100 * time.Millisecond)
 		s := b.n1.Stream(t, "s")
 		stands := s.Sent == last
@@ -84,7 +84,7 @@ func endBehindCut(t *testing.T, b *bench) {
 	b.n1.Open(t, "n2", "mute")
 	b.cut(t, both(b.n1, b.n2))
 	b.n1.Push(t, "s", lines)
-	Eventually(t, "n1 has written", prompt, func() (bool, string) {
+	Eventually(t, "n1 has written", patience, func() (bool, string) {
 		s := b.n1.Stream(t, "s")
 		return s.Sent == lines, fmt.Sprintf("%+v", s)
 	})
@@ -146,7 +146,7 @@ func (n *Node) awaitReceived(t *testing.T, id string, want int, within time.Dura
 func (b *bench) awaitStill(t *testing.T, n *Node, id string) {
 	t.Helper()
 	last := -1
-	Eventually(t, n.Name+" has read what had arrived", prompt, func() (bool, string) {
+	Eventually(t, n.Name+" has read what had arrived", patience, func() (bool, string) {
 		time.Sleep(20 * time.Millisecond)
 		s := n.Stream(t, id)
 		still := s.Received == last

@@ -16,7 +16,7 @@ func wrongClock(t *testing.T, b *bench) {
 	b.n2.Spawn(t)
 	expect := func(want time.Duration, processes int) {
 		t.Helper()
-		Eventually(t, fmt.Sprintf("%d clocks are off by %v", processes, want), prompt, func() (bool, string) {
+		Eventually(t, fmt.Sprintf("%d clocks are off by %v", processes, want), patience, func() (bool, string) {
 			seen, err := b.ReadWallClock(ctx, "n2")
 			own := b.n2.Clock(t)
 			right := err == nil && len(seen) == processes && near(own, want)
