@@ -40,6 +40,26 @@ func ShowApart(a, b history.Value) (string, string) {
 	return show(first), show(second)
 }
 
+// ShowAround returns the parts of a list that matter: the first places of the marked elements, and
+// the last elements. It is "[…,17,…,17,…,40,41]".
+func ShowAround(list []string, last int, marked ...string) string {
+	const mostMarked = 3
+	var parts []string
+	found := 0
+	for i, element := range list {
+		matters := found < mostMarked && slices.Contains(marked, element)
+		if matters {
+			found++
+		}
+		if matters || i >= len(list)-last {
+			parts = append(parts, element)
+		} else if len(parts) == 0 || parts[len(parts)-1] != "…" {
+			parts = append(parts, "…")
+		}
+	}
+	return "[" + strings.Join(parts, ",") + "]"
+}
+
 // ShowKey returns a key as it appears in messages: long ones cut, the empty one in quotes.
 func ShowKey(key string) string {
 	const most = 40
@@ -133,12 +153,16 @@ func ShowRefused(write, by *history.Operation) string {
 		place)
 }
 
-// Clearest returns the first element that is at least half as wide as the widest: an early one
-// makes a short story, a wide one a clear one. If clocks contradict the order of the events, all
-// widths may be negative.
+// ClearGap is a time between two operations that convinces any reader of their order. A longer one
+// only gives more room to events that do not matter.
+const ClearGap = time.Second
+
+// Clearest returns the first element that is as wide as ClearGap, or half as wide as the widest: an
+// early one makes a short story, a wide one a clear one. If clocks contradict the order of the
+// events, all widths may be negative.
 func Clearest[T any](all []T, wide func(T) time.Duration) T {
 	widest := wide(slices.MaxFunc(all, func(a, b T) int { return cmp.Compare(wide(a), wide(b)) }))
-	enough := min(widest, widest/2)
+	enough := min(widest, widest/2, ClearGap)
 	return all[slices.IndexFunc(all, func(one T) bool { return wide(one) >= enough })]
 }
 

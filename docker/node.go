@@ -195,8 +195,8 @@ func (n *node) awaitReady(ctx context.Context) error {
 	return nil
 }
 
-// kill returns when the container has exited and its log is complete. Like start, it waits for a slow
-// engine even if ctx ends.
+// kill returns when the container has exited and its log is complete. Like start, it waits for a
+// slow engine even if ctx ends.
 func (n *node) kill(ctx context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -296,8 +296,8 @@ func (l *life) end(ctx context.Context) error {
 	return l.record(kind, history.FaultHealed, &gone, seen, err)
 }
 
-// forUndo returns a context for one step of ending a fault. Each step has the whole limit: a runtime
-// completes a start or a kill even if that takes longer, and the node is not to blame for this time.
+// forUndo returns a context for one step of ending a fault. Each step has the whole limit: a
+// runtime completes a start or a kill even if that takes longer, and the node is not to blame.
 func forUndo(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), undoBound)
 }

@@ -132,7 +132,8 @@ func outputs(o *history.Operation, ahead string) []string {
 		return texts
 	}
 	all, some := shown(o), strings.Fields(strings.ReplaceAll(m[3], ",", " "))
-	right := len(some) <= len(all) && slices.Equal(some, all[len(all)-len(some):])
+	whole := strings.ReplaceAll(regexp.QuoteMeta(m[2]+m[3]), "…", ".+") // one element or more
+	right := regexp.MustCompile("^" + whole + "$").MatchString(strings.Join(all, ","))
 	if m[1] == "{" {
 		all = slices.Compact(slices.Sorted(slices.Values(all)))
 		right = !slices.ContainsFunc(some, func(v string) bool { return !slices.Contains(all, v) })

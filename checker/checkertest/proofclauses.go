@@ -84,10 +84,11 @@ func rules() []string {
 		"an element cannot be read before an operation adds it",
 		"a set that shows an element also shows every element that was there before its add began",
 		"a set only grows, so of two reads one shows all elements of the other",
-		"an element is in a set at most once, however often its client sends it",
+		"an element is in a set at most once",
 		"elements never disappear from a set that only grows, and every node had caught up with the cluster",
 		"from some time on, every read must show an element that was acknowledged or seen",
 
+		"an operation takes effect once at most",
 		"an operation takes effect once at most, however often its client sends it",
 		"nothing takes a token out of a list, and every node had caught up with the cluster",
 		"a token stands behind every token that was in the list before its append began",

@@ -11,9 +11,9 @@ import (
 )
 
 // belief describes the node that answered: its partition and the role that it believed to have, if
-// the history records them. Example: " n1 was cut off from the majority at the time and still
-// believed it was leader of term 2." This is no evidence. It only helps readers to understand what
-// the clients saw.
+// the history records them. Example: " n1 was cut off from the majority. At about that time it
+// still believed it was leader of term 2." Only polls show a role, so its time is not exact. This
+// is no evidence. It only helps readers to understand what the clients saw.
 func belief(h *history.History, o *history.Operation) string {
 	if o.Node == "" || o.F == history.FinalRead {
 		return ""
@@ -33,17 +33,33 @@ func (x observed) roleBelief(o *history.Operation) string {
 	if role.Term == 0 { // a system without terms
 		ofTerm, inTerm = "", ""
 	}
+	text, node := "", o.Node
+	if cut != "" {
+		text, node = fmt.Sprintf(" %s was cut off from %s.", o.Node, cut), "it"
+	}
 	switch {
-	case cut != "" && leads:
-		return fmt.Sprintf(" %s was cut off from %s at the time and still believed it was leader%s.", o.Node, cut, ofTerm)
-	case cut != "" && known && role.Role != down:
-		return fmt.Sprintf(" %s was cut off from %s at the time and was a %s%s.", o.Node, cut, role.Role, inTerm)
-	case cut != "":
-		return fmt.Sprintf(" %s was cut off from %s at the time.", o.Node, cut)
+	case leads && cut != "":
+		return fmt.Sprintf("%s At about that time it still believed it was leader%s.", text, ofTerm)
 	case leads:
-		return fmt.Sprintf(" %s was leader%s at the time.", o.Node, ofTerm)
+		return fmt.Sprintf(" At about that time %s was leader%s.", node, ofTerm)
 	case known && role.Role != down:
-		return fmt.Sprintf(" %s was a %s%s at the time.", o.Node, role.Role, inTerm)
+		return fmt.Sprintf("%s At about that time %s was a %s%s%s.", text, node, role.Role, inTerm, x.nextLead(o))
+	}
+	return text
+}
+
+// slowestPoll is the longest time between two polls of a node that answers.
+const slowestPoll = time.Second
+
+// nextLead names a later poll that shows the node as leader, if it may have led already.
+func (x observed) nextLead(o *history.Operation) string {
+	for i := range x.h.Roles {
+		e := &x.h.Roles[i]
+		if later := e.At() - o.CallTime; e.Node == o.Node && later > 0 && later <= slowestPoll {
+			if r, _ := x.role(o.Node, e.At()); r.Role == "leader" {
+				return ", but a poll " + checker.ShowGap(later, "later") + " showed it as leader"
+			}
+		}
 	}
 	return ""
 }

@@ -58,28 +58,30 @@ func randomPast(t *testing.T, r *rand.Rand) (h *history.History, truth []moment)
 
 // TestBelief_IsTrue reads each claim about a node, and compares it with what happened.
 func TestBelief_IsTrue(t *testing.T) {
-	var now moment
+	var now, next moment
 	var node string
 	var nodes []string
 	term := func(text string) bool { return fmt.Sprint(now.roles[node].Term) == text || text == "" }
 	epoch := func(of, text string) bool { return fmt.Sprint(now.roles[of].Region.Epoch) == text }
+	named := func(text string) bool { return text == node || strings.HasPrefix(text, "it") }
 	apart := func(other string) bool { return now.side[other] != now.side[node] }
 	claims := []struct {
 		form string
 		is   func(m []string) bool
 	}{
-		{`was cut off from the majority at the time`, func([]string) bool {
+		{`was cut off from the majority`, func([]string) bool {
 			return 2*len(slices.DeleteFunc(slices.Clone(nodes), apart)) < len(nodes)
 		}},
-		{`was cut off from (n\d)(?: and (n\d))? at the time`, func(m []string) bool {
+		{`was cut off from (n\d)(?: and (n\d))?`, func(m []string) bool {
 			return apart(m[1]) && (m[2] == "" || apart(m[2]))
 		}},
-		{`(?:and still believed it )?was leader(?: of term (\d))?(?: at the time)?`, func(m []string) bool {
-			return now.roles[node].Role == "leader" && term(m[1])
+		{`At about that time (it|it still believed it|n\d) was leader(?: of term (\d))?`, func(m []string) bool {
+			return named(m[1]) && now.roles[node].Role == "leader" && term(m[2])
 		}},
-		{`(?:and )?was a (follower|candidate)(?: in term (\d))?(?: at the time)?`, func(m []string) bool {
-			return now.roles[node].Role == m[1] && term(m[2])
+		{`At about that time (it|n\d) was a (follower|candidate)(?: in term (\d))?`, func(m []string) bool {
+			return named(m[1]) && now.roles[node].Role == m[2] && term(m[3])
 		}},
+		{`but a poll 999 ms later showed it as leader`, func([]string) bool { return next.roles[node].Role == "leader" }},
 		{`It believed it held the region lease of epoch (\d)`, func(m []string) bool {
 			return now.roles[node].Region.Holds && epoch(node, m[1])
 		}},
@@ -101,7 +103,7 @@ func TestBelief_IsTrue(t *testing.T) {
 	for range 200 {
 		h, truth := randomPast(t, r)
 		for second := range truth {
-			now, nodes = truth[second], h.Header.Nodes
+			now, next, nodes = truth[second], truth[min(second+1, len(truth)-1)], h.Header.Nodes
 			node = nodes[r.IntN(len(nodes))]
 			text := belief(h, &history.Operation{Node: node, CallTime: time.Duration(second)*time.Second + time.Millisecond})
 			for rest := strings.TrimPrefix(text, " "+node); ; {

@@ -45,6 +45,9 @@ func malformed(h *history.History, ops []history.Operation) []checker.Anomaly {
 		if op.F == history.FinalRead {
 			request = "the final read"
 		}
+		if n := op.Attempts(); n > 1 {
+			request += fmt.Sprintf(" (the last of %d attempts)", n)
+		}
 		found = append(found, checker.Anomaly{
 			Name: checker.MalformedAnswer, Key: op.Key, Ops: []int64{op.Call}, Focus: op.Call, Faults: checker.FaultsAt(h, op),
 			Message: fmt.Sprintf("Malformed answer: %s's answer to %s at %s cannot be understood: %s.",

@@ -49,7 +49,7 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 		}
 	}
 	r.Incidents = exits.Incidents(h)
-	explainLosses(h, r.Checks)
+	explain(h, r.Checks)
 	r.Anomalies = gather(r.Checks)
 	r.Basis, r.Worth = p.worth(h, len(r.Anomalies) > 0)
 	r.Effects = p.Expect.effects(h)

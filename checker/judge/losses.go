@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -54,36 +53,35 @@ func ForgetfulFaults(h *history.History, from, to time.Duration) []*history.Faul
 		if refuted || f.Active < from || f.Start > to { // it struck between Start and Active
 			continue
 		}
-		effects := f.Resolved().Effects
-		for _, s := range nodeEffects {
-			if s.forgets && len(effects[s.effect]) > 0 {
-				found = append(found, f)
-				break
-			}
+		if forgets(f.Resolved()) {
+			found = append(found, f)
 		}
 	}
 	return found
 }
 
+func forgets(f history.Fault) bool {
+	for _, s := range nodeEffects {
+		if s.forgets && len(f.Effects[s.effect]) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 const unseenSync = "schism's disk cannot see sync(2) and syncfs(2). If the system relies on them instead of " +
 	"fsync, the power loss discarded data that a real disk would have kept."
 
-// explainLosses adds to each lost write what happened to the nodes between its acknowledgement and
-// the operation that misses it. Such a fault is long over when the loss shows. Lost data can show
-// as any anomaly, so each one that follows a power loss gets the disk's caveat.
-func explainLosses(h *history.History, checks []checker.Check) {
+// explain adds to each anomaly what came before it. Lost data can show as any anomaly, so each one
+// that follows a power loss gets the disk's caveat.
+func explain(h *history.History, checks []checker.Check) {
 	for i := range checks {
 		for k := range checks[i].Anomalies {
 			a := &checks[i].Anomalies[k]
 			if followsPowerLoss(h, a) {
 				a.Caveat = unseenSync
 			}
-			if a.Name != checker.LostWrite || a.Focus < 0 {
-				continue
-			}
-			if from, to, ok := lossSpan(h, a); ok {
-				a.Message += showLossFaults(ForgetfulFaults(h, from, to))
-			}
+			a.Message += showCauses(h, *a)
 		}
 	}
 }
@@ -103,44 +101,4 @@ func followsPowerLoss(h *history.History, a *checker.Anomaly) bool {
 	return slices.ContainsFunc(ForgetfulFaults(h, 0, showed), func(f *history.FaultLife) bool {
 		return len(f.Resolved().Effects[history.PowerLost]) > 0
 	})
-}
-
-func showLossFaults(faults []*history.FaultLife) string {
-	var words []string
-	for _, f := range faults {
-		words = append(words, fmt.Sprintf("%s at %s", ShowStruck(f.Resolved()), checker.ShowTime(f.Active)))
-	}
-	const most = 3
-	if n := len(words); n > most {
-		words = append(words[:most-1:most-1], fmt.Sprintf("%d more such faults struck", n-most+1))
-	}
-	if len(words) == 0 {
-		return ""
-	}
-	return " In between, " + checker.ShowList(words) + "."
-}
-
-// lossSpan returns the time between the lost write and the operation that misses it. The lost write
-// is the last one in the proof that had returned by then: a later one would have replaced it.
-func lossSpan(h *history.History, a *checker.Anomaly) (from, to time.Duration, ok bool) {
-	focus := h.Operation(a.Focus)
-	if focus == nil {
-		return 0, 0, false
-	}
-	for _, call := range a.Ops {
-		w := h.Operation(call)
-		if w == nil || w == focus || isRead(w.F) || w.Outcome == history.Fail || w.Call > focus.Call {
-			continue
-		}
-		at := w.CallTime
-		if w.Outcome == history.OK && w.Return < focus.Call {
-			at = w.ReturnTime
-		}
-		from, ok = max(from, at), true
-	}
-	return from, focus.CallTime, ok
-}
-
-func isRead(f string) bool {
-	return slices.Contains([]string{history.Read, history.Get, history.Dequeue, history.FinalRead}, f)
 }

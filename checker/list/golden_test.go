@@ -286,7 +286,7 @@ func TestGolden(t *testing.T) {
 			ops: "[0 2]",
 		},
 		{
-			name: "a long list is shown by its end",
+			name: "a long list is shown by the token that matters, and by its end",
 			history: `
 				1.000 c3 n4 append x 1
 				1.010 c3 info
@@ -294,7 +294,7 @@ func TestGolden(t *testing.T) {
 				1.010 c4 ok
 				3.000 c7 n1 read x
 				3.001 c7 ok [2,1,1,1,1,1,1,1,1,1,1]`,
-			want: "duplicate-apply: Duplicate apply: client 7 read x = […,1,1,1,1,1,1,1,1] (11 tokens) from n1 at 3.000 s, " +
+			want: "duplicate-apply: Duplicate apply: client 7 read x = […,1,1,1,…,1,1] (11 tokens) from n1 at 3.000 s, " +
 				"with 1 at places 2 and 3, although client 3's append of 1 to x was one operation, called at 1.000 s and never " +
 				"answered.",
 			ops: "[0 4]",

@@ -37,12 +37,31 @@ func (k *key) missing() []*finding {
 	}
 	var found []*finding
 	if len(lost) > 0 {
-		found = append(found, k.lostWrite(checker.Clearest(lost, gap.duration)))
+		found = append(found, k.lostWrite(k.nearer(checker.Clearest(lost, gap.duration))))
 	}
 	if len(stale) > 0 {
-		found = append(found, k.staleRead(checker.Clearest(stale, gap.duration)))
+		found = append(found, k.staleRead(k.nearer(checker.Clearest(stale, gap.duration))))
 	}
 	return found
+}
+
+// nearer returns the same kind of gap of the same read, with the last token that is clearly older
+// than the read.
+func (k *key) nearer(g gap) gap {
+	shown, last := make([]bool, len(k.tokens)), k.latest(g.read.list)
+	for _, t := range g.read.list {
+		shown[t] = true
+	}
+	for _, t := range slices.Backward(k.byAge()) {
+		if shown[t] {
+			continue
+		}
+		near, is := k.gap(g.read, t, last)
+		if is && near.delay >= checker.ClearGap && near.after == g.after && k.isLost(near) == k.isLost(g) {
+			return near
+		}
+	}
+	return g
 }
 
 // isLost reports whether the token never appeared again: no later read showed it, and no node held

@@ -2,7 +2,6 @@ package list
 
 import (
 	"fmt"
-	"strings"
 
 	"schism/checker"
 	"schism/history"
@@ -11,35 +10,34 @@ import (
 // show returns a token as it appears in messages.
 func (k *key) show(t int32) string { return checker.ShowValue(history.Value(k.tokens[t].text)) }
 
-// showList returns a list as it appears in messages. Of a long one it shows the end, where it
-// grows.
-func (k *key) showList(v *view) string {
+// showList returns a list as it appears in messages. Of a long one it shows the marked tokens, and
+// the end, where it grows.
+func (k *key) showList(v *view, marked ...string) string {
 	const most = 8
 	if !v.isList {
 		return checker.ShowValue(v.text)
 	}
-	if len(v.shown) == 0 {
-		return "[]"
+	words := make([]string, len(v.shown))
+	for i, t := range v.shown {
+		words[i] = k.show(t)
 	}
-	var words []string
-	from := max(0, len(v.shown)-most)
-	for _, t := range v.shown[from:] {
-		words = append(words, k.show(t))
+	if len(words) <= most {
+		return checker.ShowAround(words, most)
 	}
-	text := "[" + strings.Join(words, ",") + "]"
-	if from > 0 {
-		text = fmt.Sprintf("[…,%s (%d tokens)", text[1:], len(v.shown))
+	last := most
+	if len(marked) > 0 {
+		last = 2
 	}
-	return text
+	return fmt.Sprintf("%s (%d tokens)", checker.ShowAround(words, last, marked...), len(words))
 }
 
 // showRead returns "client 7 read x = [12,19] from n1 at 20.381 s".
-func (k *key) showRead(v *view) string {
-	when := checker.ShowTime(v.op.CallTime)
+func (k *key) showRead(v *view, marked ...string) string {
+	when, list := checker.ShowTime(v.op.CallTime), k.showList(v, marked...)
 	if v.op.F == history.FinalRead {
-		return fmt.Sprintf("at the end %s held %s = %s", v.op.Node, checker.ShowKey(k.name), k.showList(v))
+		return fmt.Sprintf("at the end %s held %s = %s", v.op.Node, checker.ShowKey(k.name), list)
 	}
-	return fmt.Sprintf("client %v read %s = %s%s at %s", v.op.Process, checker.ShowKey(k.name), k.showList(v),
+	return fmt.Sprintf("client %v read %s = %s%s at %s", v.op.Process, checker.ShowKey(k.name), list,
 		checker.ShowPlace("from", v.op), when)
 }
 
@@ -69,8 +67,8 @@ func (k *key) fate(t int32, w *history.Operation) string {
 
 func (k *key) duplicate(v *view, t int32, first, again int) *finding {
 	f := k.newFinding(checker.DuplicateApply, v.op)
-	f.Message = fmt.Sprintf("%s, with %s at places %d and %d", k.showRead(v), k.show(t), first, again)
-	f.Proof = "an operation takes effect once at most, however often its client sends it."
+	f.Message = fmt.Sprintf("%s, with %s at places %d and %d", k.showRead(v, k.show(t)), k.show(t), first, again)
+	f.Proof = "an operation takes effect once at most."
 	a := k.tokens[t].append
 	if a == nil {
 		return f // dirty reports this token
@@ -79,6 +77,7 @@ func (k *key) duplicate(v *view, t int32, first, again int) *finding {
 	f.Message += fmt.Sprintf(", although %s was one operation", checker.ShowWrite(a))
 	if a.Attempts() > 1 {
 		f.Message += fmt.Sprintf(" (%d attempts)", a.Attempts())
+		f.Proof = "an operation takes effect once at most, however often its client sends it."
 	}
 	if a.Outcome == history.OK {
 		f.Message += fmt.Sprintf(", acknowledged%s at %s", checker.ShowPlace("by", a), checker.ShowTime(a.ReturnTime))
@@ -90,7 +89,7 @@ func (k *key) duplicate(v *view, t int32, first, again int) *finding {
 
 func (k *key) dirtyRead(v *view, t int32) *finding {
 	f := k.newFinding(checker.DirtyRead, v.op)
-	f.Message = k.showRead(v) + ", with " + k.show(t) + " in it, although "
+	f.Message = k.showRead(v, k.show(t)) + ", with " + k.show(t) + " in it, although "
 	f.Proof = "no operation that may have taken effect appended this token."
 	if w := k.tokens[t].failed; w != nil {
 		f.Ops = append(f.Ops, w)
@@ -115,9 +114,9 @@ func (k *key) wrongOrder(v *view, t, after int32) *finding {
 	f := k.newFinding(checker.Reordered, v.op)
 	w := k.tokens[after].witness(k.appendCall(t))
 	f.Ops = append(f.Ops, k.tokens[t].append, k.tokens[after].append, w)
-	f.Message = fmt.Sprintf("%s, with %s before %s, although %s, %s %s began", k.showRead(v), k.show(t),
-		k.show(after),
-		k.fate(after, w), checker.ShowGap(k.tokens[t].append.CallTime-w.ReturnTime, "before"), k.showAppend(t))
+	f.Message = fmt.Sprintf("%s, with %s before %s, although %s, %s %s began", k.showRead(v, k.show(t), k.show(after)),
+		k.show(t), k.show(after), k.fate(after, w),
+		checker.ShowGap(k.tokens[t].append.CallTime-w.ReturnTime, "before"), k.showAppend(t))
 	f.Proof = "a token stands behind every token that was in the list before its append began."
 	return f
 }

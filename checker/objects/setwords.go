@@ -202,7 +202,7 @@ func (k *key) shownTwice(by *history.Operation, did string, v int32) *finding {
 	if len(f.Ops) == 2 {
 		f.Message += fmt.Sprintf(", although %s was one operation", checker.ShowWrite(f.Ops[1]))
 	}
-	f.Proof = "an element is in a set at most once, however often its client sends it."
+	f.Proof = "an element is in a set at most once."
 	return f
 }
 

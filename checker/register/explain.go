@@ -157,7 +157,7 @@ func (j *judgement) stale() []*finding {
 		all  []stale
 	}{{checker.LostWrite, losses}, {checker.StaleRead, reads}} {
 		if len(of.all) > 0 {
-			s := j.key.clearest(of.all)
+			s := j.key.nearer(j.key.clearest(of.all))
 			f := &finding{name: of.name, key: j.key, focus: s.read, with: s.write, stale: &s}
 			f.ops, f.short = j.proofOf(s)
 			found = append(found, f)
@@ -173,6 +173,21 @@ func (k *key) clearest(all []stale) stale {
 		all = plain
 	}
 	return checker.Clearest(all, func(s stale) time.Duration { return k.outdatedFor(s) })
+}
+
+// nearer replaces the newer write by the last one that is clearly older than the read. It began
+// after the write that it replaces, so all that holds for that one holds for it too.
+func (k *key) nearer(s stale) stale {
+	first := k.ops[s.write].call
+	for i := range s.read {
+		o, near := &k.ops[i], s
+		near.write = i
+		if s.plain && o.kind == write && !o.unknown() && o.call > first && o.ret < k.ops[s.read].call &&
+			k.outdatedFor(near) >= checker.ClearGap {
+			s = near
+		}
+	}
+	return s
 }
 
 // outdatedFor returns how long the value had been outdated when the read was called.

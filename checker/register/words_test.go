@@ -55,7 +55,7 @@ func TestExplain_CutOffFromHalf(t *testing.T) {
 	h.Faults = []history.FaultLife{cut}
 	c := Checker{}.Check(t.Context(), h)
 	if len(c.Anomalies) != 1 || !strings.HasSuffix(c.Anomalies[0].Message,
-		" n1 was cut off from n3 and n4 at the time.") {
+		" n1 was cut off from n3 and n4.") {
 		t.Errorf("got %+v", c.Anomalies)
 	}
 }
@@ -74,13 +74,13 @@ func TestExplain_NodeBelieved(t *testing.T) {
 			roles: []history.Event{role(time.Second, "n1", "leader", 2), role(17*time.Second, "n4", "leader", 3),
 				role(30*time.Second, "n1", "follower", 3)},
 			faults: []history.FaultLife{partition(15*time.Second, 25*time.Second)},
-			want:   " n1 was cut off from the majority at the time and still believed it was leader of term 2.", on: 1,
+			want:   " n1 was cut off from the majority. At about that time it still believed it was leader of term 2.", on: 1,
 		},
 		{
 			name:   "healed before",
 			roles:  []history.Event{role(time.Second, "n1", "follower", 2)},
 			faults: []history.FaultLife{partition(15*time.Second, 19*time.Second)},
-			want:   " n1 was a follower in term 2 at the time.",
+			want:   " At about that time n1 was a follower in term 2.",
 		},
 		{
 			name: "cut off, still a region leader",
@@ -90,23 +90,23 @@ func TestExplain_NodeBelieved(t *testing.T) {
 				leased(role(17*time.Second, "n4", "follower", 2), history.Region{Holder: "n4", Epoch: 2, Holds: true}),
 			},
 			faults: []history.FaultLife{partition(15*time.Second, 25*time.Second)},
-			want: " n1 was cut off from the majority at the time and was a follower in term 2." +
+			want: " n1 was cut off from the majority. At about that time it was a follower in term 2." +
 				" It believed it held the region lease of epoch 1, and n4 believed it held that of epoch 2.", on: 1,
 		},
 		{
 			name:  "a region leader whose lease has run out",
 			roles: []history.Event{leased(role(time.Second, "n1", "follower", 2), history.Region{Holder: "n1", Epoch: 1})},
-			want:  " n1 was a follower in term 2 at the time. Its region lease of epoch 1 had run out.",
+			want:  " At about that time n1 was a follower in term 2. Its region lease of epoch 1 had run out.",
 		},
 		{
 			name:  "a node that leads no region",
 			roles: []history.Event{leased(role(time.Second, "n1", "leader", 2), history.Region{Holder: "n3", Epoch: 4})},
-			want:  " n1 was leader of term 2 at the time. It took n3 for the region leader, of epoch 4.",
+			want:  " At about that time n1 was leader of term 2. It took n3 for the region leader, of epoch 4.",
 		},
 		{
 			name:   "cut off, nothing heard of it",
 			faults: []history.FaultLife{partition(15*time.Second, -1)},
-			want:   " n1 was cut off from the majority at the time.", on: 1,
+			want:   " n1 was cut off from the majority.", on: 1,
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -156,8 +156,8 @@ func TestExplain_OneAnomalyPerKey(t *testing.T) {
 	if want := "x dirty-read, x stale-read, y stale-read"; strings.Join(got, ", ") != want {
 		t.Fatalf("got %v, want %s", got, want)
 	}
-	if focus := c.Anomalies[1].Focus; focus != 8 {
-		t.Errorf("the clearest stale read of x is event %d, want 8: the first that is half as stale as the stalest", focus)
+	if focus := c.Anomalies[1].Focus; focus != 4 {
+		t.Errorf("the clearest stale read of x is event %d, want 4: the first that is stale by a second", focus)
 	}
 	if c.Figures["stale_reads"] != 4 || c.Figures["dirty_reads"] != 1 || c.Figures["keys_invalid"] != 2 ||
 		c.Figures["keys_valid"] != 1 {
@@ -214,5 +214,21 @@ func TestRegister_Spellings(t *testing.T) {
 	h.Operations[1].Output = history.Value(`{"a":[1,2]}`)
 	if c := (Checker{}).Check(t.Context(), h); c.Verdict != checker.Valid {
 		t.Errorf("values differ by their white space only: %+v", c)
+	}
+}
+
+// After a loss of all data, every earlier write proves it. The proof takes a near one.
+func TestExplain_NearWrite(t *testing.T) {
+	c := Checker{}.Check(t.Context(), script(t, `
+		1 c1 n1 write x 1
+		1.1 c1 ok
+		20 c1 n1 write x 2
+		20.1 c1 ok
+		23 c1 n1 write x 3
+		23.1 c1 ok
+		23.2 c2 n1 read x
+		23.3 c2 ok null`))
+	if len(c.Anomalies) != 1 || !strings.Contains(c.Anomalies[0].Message, "x = 2 had been acknowledged by n1 3.1 s") {
+		t.Errorf("got %+v", c.Anomalies)
 	}
 }

@@ -1,6 +1,7 @@
 package raftkv
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -147,7 +148,8 @@ func sawTogether(op workload.Op, reply response) (history.Value, error) {
 	}
 	var shown []json.RawMessage
 	if err := json.Unmarshal(reply.Value, &shown); err != nil || len(shown) != len(all) {
-		return nil, fmt.Errorf("the answer to a transaction of %d parts was %.100s", len(all), reply.Value)
+		return nil, fmt.Errorf("the answer to a transaction of %d parts was %.100s", len(all),
+			cmp.Or(string(reply.Value), "empty"))
 	}
 	for i := range all {
 		if all[i].Kind == history.Reads {

@@ -78,8 +78,9 @@ func kindInWords(name string, anomalies []checker.Anomaly) string {
 		case a.Name != name:
 		case b.Len() == 0:
 			b.WriteString(wrap(a.Message, "  "))
-			if len(a.Faults) > 0 {
-				b.WriteString(wrap("Meanwhile: "+strings.Join(a.Faults, "; ")+".", "    "))
+			named := func(fault string) bool { return strings.Contains(a.Message, fault) }
+			if others := slices.DeleteFunc(slices.Clone(a.Faults), named); len(others) > 0 {
+				b.WriteString(wrap("Meanwhile: "+strings.Join(others, "; ")+".", "    "))
 			}
 			for _, line := range append([]string{"Proven: " + a.Reason()}, a.Shown...) {
 				b.WriteString(wrap(line, "    "))

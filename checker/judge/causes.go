@@ -1,0 +1,150 @@
+package judge
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/history"
+)
+
+// A sentence names at most this many faults and changes of leader.
+const mostCauses, mostLeaders = 3, 2
+
+// Causes returns the faults that may have caused an anomaly, the likeliest first: those that were
+// active between the last write of its proof and the wrong operation. If there is none, it is the
+// last fault before them. The history does not prove that any of them is the cause.
+func Causes(h *history.History, a checker.Anomaly) []*history.FaultLife {
+	focus := h.Operation(a.Focus)
+	if focus == nil {
+		return nil
+	}
+	write := lastWrite(h, a, focus)
+	from, to := write.CallTime, max(focus.CallTime, focus.ReturnTime)
+	var during, before []*history.FaultLife
+	for i := range h.Faults {
+		switch f := &h.Faults[i]; {
+		case f.Active < 0 || f.Bit != nil && !*f.Bit || f.Start > to:
+		case f.ActiveBetween(from, to):
+			during = append(during, f)
+		default:
+			before = []*history.FaultLife{f}
+		}
+	}
+	if len(during) == 0 {
+		return before
+	}
+	rank := func(f *history.FaultLife) int {
+		r := f.Resolved()
+		switch cuts := len(r.Groups)+len(r.Cut) > 0; {
+		case a.Name == checker.LostWrite && (forgets(r) || cuts && f.ActiveBetween(from, max(from, write.ReturnTime))):
+			return 0
+		case slices.Contains(r.Nodes, focus.Node) || cuts:
+			return 1
+		}
+		return 2
+	}
+	slices.SortStableFunc(during, func(f, g *history.FaultLife) int { return cmp.Compare(rank(f), rank(g)) })
+	return during
+}
+
+// lastWrite returns the last operation of a proof that began before the focus, and a write if there
+// is one. It is the focus itself if that stands alone.
+func lastWrite(h *history.History, a checker.Anomaly, focus *history.Operation) *history.Operation {
+	last := focus
+	for _, call := range a.Ops { // in the order of the history
+		if o := h.Operation(call); o != nil && call < focus.Call && (last == focus || isRead(last.F) || !isRead(o.F)) {
+			last = o
+		}
+	}
+	return last
+}
+
+func isRead(f string) bool {
+	return slices.Contains([]string{history.Read, history.Get, history.Dequeue, history.FinalRead}, f)
+}
+
+// happening is a part of a sentence, with the time at which it began.
+type happening struct {
+	at   time.Duration
+	text string
+}
+
+// showCauses returns a sentence about the faults, restarts and changes of leader that came before
+// an anomaly. These are often long over when it shows.
+func showCauses(h *history.History, a checker.Anomaly) string {
+	focus := h.Operation(a.Focus)
+	if focus == nil {
+		return ""
+	}
+	causes := Causes(h, a)
+	from, to := lastWrite(h, a, focus).CallTime, max(focus.CallTime, focus.ReturnTime)
+	var all []happening
+	for _, f := range causes[:min(len(causes), mostCauses)] {
+		all, from = append(all, happening{f.Active, showCourse(h, f, to)}), min(from, f.Start)
+	}
+	leaders := newLeaders(h, from, to)
+	all = append(all, leaders[max(0, len(leaders)-mostLeaders):]...)
+	if len(all) == 0 {
+		return ""
+	}
+	slices.SortStableFunc(all, func(x, y happening) int { return cmp.Compare(x.at, y.at) })
+	var parts []string
+	for _, one := range all {
+		parts = append(parts, one.text)
+	}
+	if more := len(causes) - mostCauses; more > 0 {
+		parts = append(parts, checker.ShowCount(more, "more fault")+" struck")
+	}
+	return " Earlier: " + strings.Join(parts, "; ") + "."
+}
+
+// showCourse describes a fault as far as it had come at a time.
+func showCourse(h *history.History, f *history.FaultLife, now time.Duration) string {
+	r, began, ended := f.Resolved(), checker.ShowTime(f.Active), checker.ShowTime(f.End)
+	struck, over := ShowStruck(r), f.End >= 0 && f.End <= now
+	switch {
+	case struck == "" && over:
+		return fmt.Sprintf("%s lasted from %s to %s", checker.FaultText(f), began, ended)
+	case struck == "":
+		return fmt.Sprintf("%s began at %s", checker.FaultText(f), began)
+	case len(r.Effects.Any(history.Crashed, history.Restarted)) > 0 && len(r.Effects[history.Down]) == 0:
+		return struck + " after " + began // at some time while the fault lasted
+	case over && restarts(h, f):
+		return fmt.Sprintf("%s at %s and restarted at %s", struck, began, ended)
+	case over && !forgets(r):
+		return fmt.Sprintf("%s from %s to %s", struck, began, ended)
+	}
+	return struck + " at " + began
+}
+
+// restarts reports whether the end of a fault started all its nodes again.
+func restarts(h *history.History, f *history.FaultLife) bool {
+	down := f.Resolved().Effects[history.Down]
+	return len(down) > 0 && !slices.ContainsFunc(h.Faults, func(other history.FaultLife) bool {
+		held := other.Resolved().Effects[history.Down]
+		return other.ID != f.ID && other.Start <= f.End && (other.End < 0 || other.End > f.End) && !other.Missed() &&
+			slices.ContainsFunc(held, func(node string) bool { return slices.Contains(down, node) })
+	})
+}
+
+// newLeaders returns the changes of leader between two times. Only polls show them, so their times
+// are not exact.
+func newLeaders(h *history.History, from, to time.Duration) (all []happening) {
+	last := make(map[string]history.Role)
+	for _, e := range h.Roles {
+		var r history.Role
+		if json.Unmarshal(e.Value, &r) != nil || e.At() > to {
+			continue
+		}
+		was, known := last[e.Node]
+		if last[e.Node] = r; known && r.Role == "leader" && (was.Role != r.Role || was.Term != r.Term) && e.At() >= from {
+			all = append(all, happening{e.At(), fmt.Sprintf("%s became leader at about %.1f s", e.Node, e.At().Seconds())})
+		}
+	}
+	return all
+}
