@@ -24,6 +24,7 @@ type Header struct {
 	Model    string    `json:"model,omitempty"` // what the keys are; one of the models of `schism check --model`
 	Initial  Initial   `json:"initial,omitzero"`
 	Layout   Layout    `json:"layout,omitzero"`
+	Tested   []Tested  `json:"tested,omitempty"`
 }
 
 // Recorder appends the events of a run to one file. It assigns index and time under one lock, so

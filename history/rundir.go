@@ -24,6 +24,12 @@ func (d RunDir) NodeLog(node string) string {
 	return filepath.Join(string(d), "nodes", node, node+".log")
 }
 
+// DataFolder has the nodes' data after an anomaly.
+const DataFolder = "data"
+
+// Data is the archive with the data of a node.
+func (d RunDir) Data(node string) string { return filepath.Join(string(d), DataFolder, node+".tar.gz") }
+
 // RunDirTime is the layout of the time after which a run directory is named.
 const RunDirTime = "20060102T150405.000Z"
 

@@ -43,6 +43,7 @@ type container struct {
 
 type containerStatus struct {
 	Name, ContainerID string
+	Image, ImageID    string
 	RestartCount      int
 	State             struct {
 		Running *struct{}

@@ -28,6 +28,22 @@ import (
 // a result and an error, the result is final, and the error says what could not be written. If ctx
 // ends before the verdict, it writes nothing and returns the error of ctx.
 func Check(ctx context.Context, dir history.RunDir) (*checker.Result, error) {
+	judged, err := judgeRun(ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	return judged.result, judged.write(ctx)
+}
+
+// judgedRun has a verdict that is not written yet.
+type judgedRun struct {
+	dir    history.RunDir
+	s      *scenario.Scenario
+	h      *history.History
+	result *checker.Result
+}
+
+func judgeRun(ctx context.Context, dir history.RunDir) (*judgedRun, error) {
 	waiting.Next(ctx, "the history to load")
 	s, err := scenario.LoadRecorded(dir.Scenario())
 	if err != nil {
@@ -41,8 +57,12 @@ func Check(ctx context.Context, dir history.RunDir) (*checker.Result, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err // keys that an interrupt left undecided say nothing about the run
 	}
+	return &judgedRun{dir, s, h, result}, nil
+}
+
+func (j *judgedRun) write(ctx context.Context) error {
 	waiting.Next(ctx, "the report to be written")
-	return result, errors.Join(logStacks(dir, result), writeResult(dir, result), writeReport(dir, s, h, result))
+	return errors.Join(logStacks(j.dir, j.result), writeResult(j.dir, j.result), writeReport(j.dir, j.s, j.h, j.result))
 }
 
 func writeResult(dir history.RunDir, r *checker.Result) error {
@@ -136,10 +156,12 @@ func LoadResult(dir history.RunDir) (*checker.Result, error) {
 
 // writeReport writes the HTML page, and beside it Porcupine's own picture of the first proof.
 func writeReport(dir history.RunDir, s *scenario.Scenario, h *history.History, r *checker.Result) error {
+	text, unread := scenario.ReadFile(dir.Scenario(), strictyaml.MaxBytes)
 	about, err := aboutScenario(s)
-	if err != nil {
+	if err = errors.Join(err, unread); err != nil {
 		return err
 	}
+	about.YAML = string(text) // its paths may be relative
 	in := report.Input{History: h, Result: r, Scenario: about, Dir: string(dir)}
 	// A directory can come from anywhere, so no link may lead out of it. And logs can have passwords.
 	if root, err := os.OpenRoot(string(dir)); err == nil {
@@ -174,14 +196,12 @@ func writeReport(dir history.RunDir, s *scenario.Scenario, h *history.History, r
 }
 
 // aboutScenario returns what the report shows about the scenario.
-func aboutScenario(s *scenario.Scenario) (report.Scenario, error) {
-	text, err := s.Encode()
-	if err != nil {
-		return report.Scenario{}, err
-	}
-	system, err := settings(s.Cluster.Options)
-	if err != nil {
-		return report.Scenario{}, err
+func aboutScenario(s *scenario.Scenario) (_ report.Scenario, err error) {
+	system := ""
+	if _, described := s.Cluster.Options.(interface{ Name() string }); !described { // else they are templates
+		if system, err = settings(s.Cluster.Options); err != nil {
+			return report.Scenario{}, err
+		}
 	}
 	clients := ""
 	if short, ok := s.Client.Options.(fmt.Stringer); ok {
@@ -198,7 +218,6 @@ func aboutScenario(s *scenario.Scenario) (report.Scenario, error) {
 		Runtime:  s.Cluster.Runtime,
 		Workload: w.Name + ", " + checker.ShowCount(w.Clients, "client") + clients + ", " + checker.ShowCount(w.Keys, "key"),
 		Nodes:    s.Nodes(),
-		YAML:     string(text),
 	}, nil
 }
 

@@ -40,6 +40,9 @@ type Options struct {
 	Progress io.Writer
 	// Keep leaves the cluster running after the run.
 	Keep bool
+	// MaxData limits the copy of the nodes' data that a run keeps after an anomaly, in bytes. 0 means
+	// 500 MB, and a negative value no copy.
+	MaxData int64
 	// StopOnAnomaly ends the run at the first certain anomaly: the clients and faults stop, and the
 	// run finishes as usual.
 	StopOnAnomaly bool

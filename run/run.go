@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -33,7 +32,7 @@ import (
 )
 
 // Run runs a scenario. It starts the cluster, runs clients and faults, heals the cluster, reads
-// every node, and calls Check, which reads only the files on disk. If ctx ends, the clients stop at
+// every node, and judges the files on disk, as Check does. If ctx ends, the clients stop at
 // once, and the remaining steps follow as usual. An error means that schism itself failed and that
 // there is no verdict.
 func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error) {
@@ -58,14 +57,17 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 		return nil, fmt.Errorf("%w\n  the log and the history so far are in %s", err, r.dir)
 	}
 	r.view.setPhase(Checking)
-	result, err := Check(checker.WithEarly(context.WithoutCancel(ctx), r.sayEarly), r.dir)
-	if result == nil {
-		if o.Keep {
-			r.remove(ctx) // the caller would not learn about it
-		}
+	judged, err := judgeRun(checker.WithEarly(context.WithoutCancel(ctx), r.sayEarly), r.dir)
+	if err == nil && len(judged.result.Anomalies) > 0 {
+		r.keepData(ctx)
+	}
+	if err != nil || !o.Keep { // after an error, the caller would not learn about the cluster
+		r.remove(ctx)
+	}
+	if err != nil {
 		return nil, err
 	}
-	return &Outcome{Dir: r.dir, Result: result, Unwritten: err, Kept: r.kept()}, nil
+	return &Outcome{Dir: r.dir, Result: judged.result, Unwritten: judged.write(ctx), Kept: r.kept()}, nil
 }
 
 // runFailed stands in the log before the error that ended a run.
@@ -156,8 +158,8 @@ func (r *run) open(ctx context.Context) (err error) {
 	return os.WriteFile(r.dir.Scenario(), text, 0o644)
 }
 
-// record starts the cluster, runs the scenario and writes the history. Unless the cluster is to be
-// kept, it removes the cluster even after an error.
+// record starts the cluster, runs the scenario and writes the history. It removes the cluster only
+// after an error.
 func (r *run) record(ctx context.Context) (err error) {
 	r.session, err = clients.Start(r.s.Client.Options, clients.Run{
 		Dir: r.dir.Clients(), Report: r.clientIncident, Consumers: r.kind().Drains,
@@ -177,9 +179,7 @@ func (r *run) record(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() {
-		waiting.Next(ctx, "the cluster to be removed")
-		r.leave(ctx)
-		if err != nil || !r.o.Keep {
+		if r.leave(ctx); err != nil {
 			r.remove(ctx)
 		}
 	}()
@@ -214,7 +214,7 @@ func (r *run) record(ctx context.Context) (err error) {
 	if err := r.connect(ctx); err != nil {
 		return err
 	}
-	if err := r.beginHistory(); err != nil {
+	if err := r.beginHistory(ctx); err != nil {
 		return err
 	}
 	process, err := r.runWorkload(ctx)
@@ -285,6 +285,7 @@ func (r *run) start(ctx context.Context) error {
 }
 
 func (r *run) remove(ctx context.Context) {
+	waiting.Next(ctx, "the cluster to be removed")
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
 	defer cancel()
 	stop := r.cluster.Close
@@ -327,20 +328,11 @@ func (r *run) writers() (nodes []cluster.Node) {
 	return nodes
 }
 
-// clientIncident ends the run before it begins, or becomes a part of its history.
-func (r *run) clientIncident(i cluster.Incident) {
-	if r.recorder.Load() == nil {
-		r.unfit.Store(&i)
-		return
-	}
-	r.incident(i)
-}
-
 // beginHistory creates the history and starts the clock of the run at zero: the cluster is ready,
 // and the clients start next.
-func (r *run) beginHistory() error {
+func (r *run) beginHistory(ctx context.Context) error {
 	rec, err := history.Create(r.dir.History(), history.Header{
-		Scenario: r.s.Name, Nodes: r.s.Nodes(), Layout: r.s.Layout(), Model: r.kind().Model,
+		Scenario: r.s.Name, Nodes: r.s.Nodes(), Layout: r.s.Layout(), Model: r.kind().Model, Tested: r.tested(ctx),
 	})
 	if err != nil {
 		return err
@@ -359,44 +351,6 @@ func runID(now time.Time) string {
 	var b [3]byte
 	_, _ = rand.Read(b[:]) // never fails
 	return strings.ToLower(now.UTC().Format("20060102T150405")) + "-" + hex.EncodeToString(b[:])
-}
-
-// incident records something that happened to the cluster and that the schedule did not order.
-func (r *run) incident(i cluster.Incident) {
-	// expectedCrash comes last, because it waits: the fault of the disk could be over by then.
-	if r.badDisk(i) || r.expectedRefusal(i) || r.expectedCrash(i) {
-		return
-	}
-	e := history.Event{
-		Process: history.Nemesis, Kind: history.Info, F: history.Incident, Node: i.Node,
-		Value: history.Encode(i.Kind), Error: strings.TrimSpace(i.Node + " " + i.What),
-	}
-	if i.Kind == cluster.Exited && !slices.Contains(r.s.Layout().Services, i.Node) { // a service is not under test
-		e.F, e.Value = history.Exited, history.Encode(history.Exit{
-			Status: i.Exit.Status, Signal: i.Exit.Signal, Words: strictyaml.Mask(i.Exit.Words),
-			NoMemory: memoryKills() > r.killsBefore, Excuse: i.Exit.Excuse,
-		})
-	}
-	if i.LastLine != "" {
-		e.Error += history.LastLine + i.LastLine
-	}
-	e.Error = strictyaml.Mask(e.Error)
-	rec := r.recorder.Load()
-	if rec == nil { // if this matters, the set-up fails, or restore finds the node down
-		r.log.Printf("! %s", e.Error)
-		return
-	}
-	if env := r.env.Load(); env != nil && i.Kind == cluster.Exited {
-		env.NoteExit(i.Node)
-	}
-	if r.exited.add(i, e) {
-		r.log.Printf("! %s", e.Error)
-	} else {
-		r.log.Quiet("! %s", e.Error) // the result has their number
-	}
-	if _, err := rec.Record(e); err != nil {
-		r.log.Printf("! cannot record this incident: %v", err)
-	}
 }
 
 // runWorkload runs clients and faults side by side until the time is up, and then undoes every

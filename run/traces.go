@@ -7,6 +7,7 @@ import (
 
 	"schism/clients"
 	"schism/cluster"
+	"schism/internal/waiting"
 	"schism/kubernetes"
 	"schism/scenario"
 )
@@ -35,6 +36,7 @@ func (r *run) leave(ctx context.Context) {
 	if !r.wrote {
 		return
 	}
+	waiting.Next(ctx, "the removal of what the clients wrote")
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
 	defer cancel()
 	if err := r.removeTraces(ctx); err != nil {

@@ -23,5 +23,8 @@ func TryOut(ctx context.Context, s *scenario.Scenario, o Options, use func([]clu
 		ctx, stop = r.logWaits(ctx)
 		defer stop()
 	}
-	return r.record(ctx)
+	if err = r.record(ctx); err == nil && !o.Keep {
+		r.remove(ctx)
+	}
+	return err
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"schism/history"
 )
 
 func runLine(in Input) string {
@@ -29,6 +31,9 @@ func facts(in Input) []fact {
 	}
 	add("Scenario", ellipsis(plain(in.Scenario.Name), 60))
 	add("System", systemWords(in))
+	for _, t := range h.Header.Tested[:min(len(h.Header.Tested), 3)] { // the history has all
+		add("Tested", testedWords(t, len(h.Header.Tested) > 1)...)
+	}
 	add("Runtime", ellipsis(plain(in.Scenario.Runtime), 60))
 	add("Workload", ellipsis(plain(in.Scenario.Workload), 80))
 	add("Choice", ellipsis(plain(in.Result.Choice.String()), 160))
@@ -47,7 +52,7 @@ func facts(in Input) []fact {
 
 func systemWords(in Input) string {
 	n := len(nodesOf(in))
-	target := ellipsis(plain(in.Scenario.Target), 160)
+	target := ellipsis(plain(in.Scenario.Target), 300)
 	if n == 0 {
 		return target
 	}
@@ -56,6 +61,19 @@ func systemWords(in Input) string {
 		return nodes
 	}
 	return target + ", " + nodes
+}
+
+func testedWords(t history.Tested, withNodes bool) []string {
+	words := []string{ellipsis(history.PlainLine(t.Name), 60)}
+	if withNodes {
+		words[0] += " on " + list(shorten(names(t.Nodes), 5))
+	}
+	for _, part := range []string{ellipsis(history.PlainLine(t.Version), 100), ellipsis(plain(t.Digest), 20)} {
+		if part != "" {
+			words = append(words, part)
+		}
+	}
+	return words
 }
 
 func checkedWords(in Input) string {

@@ -31,7 +31,7 @@ func (frame) Style() template.CSS { return template.CSS(styleCSS) }
 
 // framed returns a page that uses the templates of frame.html.
 func framed(text string, page any) ([]byte, error) {
-	t, err := template.New("frame").Parse(frameHTML)
+	t, err := template.New("frame").Parse(frameHTML + storyHTML)
 	if err != nil {
 		return nil, err
 	}

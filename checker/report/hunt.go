@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/history"
 )
 
 // Hunt is a page with what a hunt found.
@@ -43,6 +44,30 @@ type HuntFinding struct {
 	Control string   // the YAML of a scenario that is valid; may be empty
 	Change  string   // what the control does differently
 	Reports []HuntReport
+	Drawing *Drawing // of a run that found it; may be nil
+}
+
+// Drawing is the story of an anomaly and the faults of its run, for the page of a hunt.
+type Drawing struct {
+	View   storyView // of the whole run if the proof has no operations
+	Faults []string
+}
+
+// Draw draws an anomaly of a history. Drawings on one page need different numbers.
+func Draw(h *history.History, a checker.Anomaly, number int) *Drawing {
+	d, c := new(Drawing), newTimeline(h, nodesOf(Input{History: h}))
+	if s, ok := c.storyOf(a); ok {
+		d.View, _ = c.view(s, number)
+	} else {
+		id, data, about := fmt.Sprint("run", number), newBinned(h), "The operations, faults and roles of the whole run"
+		d.View.Wide, d.View.Slim = c.drawRun(nil, data, wide(), id+"w", about), c.drawRun(nil, data, slim(), id+"s", about)
+	}
+	for _, f := range h.Struck() {
+		row, words := newFaultRow(f), c.struck(f)
+		d.Faults = append(d.Faults, "From "+row.When+": "+words[0].Text+words[1].Text)
+	}
+	d.Faults = shorten(d.Faults, maxRows)
+	return d
 }
 
 // HuntReport is a link to the report of a run.

@@ -57,7 +57,7 @@ func (c timeline) leaseSteps(s story) []step {
 					o.epoch), ""})
 			}
 		}
-		all = append(all, step{at: t.from, text: text, rank: 3})
+		all = append(all, step{at: t.from, text: text, rank: 2, about: true})
 	}
 	return all
 }

@@ -92,9 +92,9 @@ func (c timeline) leaderWords(t time.Duration) string {
 	case 0:
 		return " No leader was seen."
 	case 1:
-		return " Leader: " + who[0] + "."
+		return " Leader at about that time: " + who[0] + "."
 	}
-	return " Leaders: " + list(who) + "."
+	return " Leaders at about that time: " + list(who) + "."
 }
 
 // sentence says which nodes could not reach each other at t. not is "could not" or "can no longer".

@@ -18,6 +18,7 @@ const (
 	longestLine  = 400       // characters
 	mostLogBytes = 600 << 10 // escaping can make them five times as many
 	mostRare     = 10        // kinds
+	inHead       = 4         // lines
 	linesOfRare  = 20        // of each rare kind, which come before all others
 )
 
@@ -30,6 +31,7 @@ type logsView struct {
 	Sub  string
 	Rare []logRow // a line of each kind that appears only here
 	Rows []logRow
+	Head []logRow // the few of Rare that stand beside the verdict
 }
 
 // logRow is a line of a log, or an event of the history.
@@ -71,6 +73,7 @@ func (c timeline) logs(in Input, stories []story) *logsView {
 		return nil
 	}
 	shown := v.add(e.Lines, in.Mask)
+	v.Head = v.nearest(q.Moments[0], ops)
 	slices.SortStableFunc(v.Rows, func(a, b logRow) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), strings.Compare(a.Node, b.Node), cmp.Compare(a.offset, b.offset))
 	})
@@ -83,6 +86,27 @@ func (c timeline) logs(in Input, stories []story) *logsView {
 		v.Sub += " The logs are long, so only a sample of the other times was compared."
 	}
 	return v
+}
+
+// nearest returns the rare lines that are most likely to explain an anomaly: the last ones before
+// it, first those of the node that gave the wrong answer.
+func (v *logsView) nearest(at time.Duration, ops []proofOp) []logRow {
+	node := ""
+	if len(ops) > 0 {
+		node, at = name(focusOf(ops).Node), max(at, focusOf(ops).ReturnTime)
+	}
+	var own, others []logRow
+	for _, r := range v.Rare {
+		if r.At <= at && r.Node == node {
+			own = append(own, r)
+		} else if r.At <= at {
+			others = append(others, r)
+		}
+	}
+	all := append(others, own...)
+	all = all[max(0, len(all)-inHead):]
+	slices.SortStableFunc(all, func(a, b logRow) int { return cmp.Compare(a.At, b.At) })
+	return all
 }
 
 // timeOf returns when an anomaly without operations happened, or else the end of the run.

@@ -40,6 +40,9 @@ func TestLogs_InBrowser(t *testing.T) {
 	if got := p.text(".log.first"); !strings.HasSuffix(got, line) || strings.Contains(got, "applied") {
 		t.Errorf("the lines that appear only near the anomaly are %q", got)
 	}
+	if got := p.text(".verdict .log"); !strings.HasSuffix(got, line) {
+		t.Errorf("the lines beside the verdict are %q", got)
+	}
 	// The row that a click has marked, if it is on the screen.
 	const here = `(() => { const row = document.querySelector(".log .here"), { x, y, height } = row.getBoundingClientRect();
 		return row.contains(document.elementFromPoint(x + 20, y + height / 2)) ? row.textContent : "hidden"; })()`

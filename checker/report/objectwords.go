@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/checker"
 	"schism/history"
 )
 
@@ -29,7 +30,7 @@ func (o proofOp) holds() string {
 		if !ok {
 			return ""
 		}
-		return shownValue(s.State[o.key])
+		return o.shownValue(s.State[o.key])
 	case history.Dequeue:
 		if o.Outcome == history.OK && history.IsNil(o.Output) {
 			return nothing
@@ -38,7 +39,7 @@ func (o proofOp) holds() string {
 	if o.Outcome != history.OK {
 		return "?"
 	}
-	return shownValue(o.Output)
+	return o.shownValue(o.Output)
 }
 
 // registerHolds is the last value that a transaction wrote to the register of the story, or read
@@ -47,7 +48,7 @@ func (o proofOp) registerHolds() string {
 	text := "?"
 	for _, a := range o.accesses() {
 		if a.Register == o.key && (a.Kind != history.Reads || o.Outcome == history.OK) {
-			text = shownValue(a.Value)
+			text = o.shownValue(a.Value)
 		}
 	}
 	return text
@@ -110,11 +111,16 @@ func valueOf(v history.Value) string {
 	return value(history.Text(v))
 }
 
-// shownValue formats a value that was read. For a long list it shows the end, where the list grows.
-func shownValue(v history.Value) string {
+// shownValue formats a value that was read. For a long list it shows the elements of the proof, and
+// the end, where the list grows.
+func (o proofOp) shownValue(v history.Value) string {
 	text := history.Text(v)
 	if len(text) <= maxValue || !strings.HasPrefix(text, "[") {
 		return valueOf(v)
+	}
+	all := strings.Split(strings.Trim(plain(text), "[]"), ",")
+	if slices.ContainsFunc(o.elements, func(e string) bool { return slices.Contains(all, e) }) {
+		return ellipsis(checker.ShowAround(all, 1, o.elements...), 2*maxValue)
 	}
 	tail := text[len(text)-maxValue:]
 	if at := strings.IndexByte(tail, ','); at >= 0 {
@@ -165,7 +171,7 @@ func (o proofOp) words() string {
 func (o proofOp) transaction() string {
 	var words []string
 	for _, a := range o.accesses() {
-		switch v := shownValue(a.Value); {
+		switch v := o.shownValue(a.Value); {
 		case a.Kind == history.Appends:
 			words = append(words, "append "+v+" to "+name(a.Register))
 		case a.Kind == history.Writes:

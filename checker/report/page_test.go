@@ -291,10 +291,10 @@ func evidence(in Input) map[string]bool {
 		}
 	}
 	for _, f := range in.History.Faults {
-		times = append(times, f.Start, f.Healed)
+		times = append(times, f.Start, f.End, f.Healed)
 	}
 	for _, e := range in.History.Roles {
-		times = append(times, e.At())
+		known[fmt.Sprintf("%.1f s", e.At().Seconds())] = true // a poll gives no more digits
 		add(e.Node)
 		add(string(e.Value))
 	}

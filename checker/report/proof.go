@@ -14,6 +14,8 @@ type proofOp struct {
 	key   string // the key of the anomaly, because a final read has none
 	focus bool   // it broke the promise
 	rival bool   // the focus contradicts it
+	// elements are those that the proof appends or adds: the part of a long list that matters.
+	elements []string
 }
 
 // proof returns the operations that an anomaly names, in the order of their calls, if the history
@@ -28,6 +30,15 @@ func proof(h *history.History, a checker.Anomaly) []proofOp {
 	slices.SortFunc(ops, func(a, b proofOp) int { return cmp.Compare(a.Call, b.Call) })
 	ops = slices.CompactFunc(ops, func(a, b proofOp) bool { return a.Call == b.Call })
 	about(ops, a.Key)
+	var elements []string
+	for _, o := range ops {
+		if o.F == history.Append || o.F == history.Add || o.appendsTo(o.key) {
+			elements = append(elements, o.holds())
+		}
+	}
+	for i := range ops {
+		ops[i].elements = elements
+	}
 	if i := rivalOf(ops, checker.KindOf(a.Name).Contradicts); i >= 0 {
 		ops[i].rival = true
 	}

@@ -49,6 +49,9 @@ type Scenario struct {
 //go:embed page.html
 var pageHTML string
 
+//go:embed story.html
+var storyHTML string // the parts of a story that the page of a hunt shows too
+
 //go:embed style.css
 var styleCSS string
 
@@ -60,7 +63,7 @@ func Write(w io.Writer, in Input) error {
 	if in.History == nil || in.Result == nil {
 		return errors.New("report: it needs a history and a result; run `schism check` on the run directory first")
 	}
-	t, err := template.New("page").Parse(pageHTML)
+	t, err := template.New("page").Parse(pageHTML + storyHTML)
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}

@@ -147,6 +147,9 @@ func leaderships(all []strip) []leadership {
 			if i > 0 && s.stretches[i-1].role == roleLeader && s.stretches[i-1].term == x.term {
 				continue // the same term, with or without a majority
 			}
+			if i == 1 && s.stretches[0].role == "" && x.from < time.Second { // the first poll shows no change
+				x.from = 0
+			}
 			out = append(out, leadership{s.node, x})
 		}
 	}

@@ -17,7 +17,15 @@ type step struct {
 	at    time.Duration
 	text  []fragment
 	focus bool
-	rank  int // if there are too many steps, those with the highest rank are left out
+	rank  int  // if there are too many steps, those with the highest rank are left out
+	about bool // only a poll gives its time
+}
+
+func (s step) when() string {
+	if s.about {
+		return fmt.Sprintf("about %.1f s", s.at.Seconds())
+	}
+	return instant(s.at)
 }
 
 // fragment is a part of a sentence. Class is "", strong, old (for the value that should not be
@@ -106,7 +114,7 @@ func (c timeline) focusStep(s story, o proofOp) step {
 // leaderNote says that the node that answered was the leader, if it was.
 func (c timeline) leaderNote(o proofOp) string {
 	if r := roleOf(c.strips, o.Node, o.ReturnTime); r.role == roleLeader {
-		return ", leader" + ofTerm(" of", r.term)
+		return ", leader" + ofTerm(" of", r.term) + " at about that time"
 	}
 	return ""
 }
@@ -169,16 +177,20 @@ func upper(s string) string {
 // faultSteps are the beginning and the end of a fault, if they are in the window.
 func (c timeline) faultSteps(s story, f history.FaultLife) []step {
 	var all []step
-	focus := focusOf(s.ops).CallTime
-	rank := 2
-	if f.ActiveAt(focus) {
-		rank = 1
+	begins, ends := 3, 5 // their ranks
+	if slices.ContainsFunc(s.causes, func(g *history.FaultLife) bool { return g.ID == f.ID }) {
+		begins, ends = 1, 2
 	}
 	if s.window.contains(f.Start) {
-		all = append(all, step{at: f.Start, text: c.struck(f), rank: rank})
+		all = append(all, step{at: f.Start, text: c.struck(f), rank: begins})
 	}
-	if f.Healed >= 0 && s.window.contains(f.Healed) {
-		all = append(all, step{at: f.Healed, text: healed(f), rank: 4})
+	if down := f.Resolved().Effects[history.Down]; len(down) > 0 && s.window.contains(f.End) &&
+		!s.window.contains(f.Healed) { // a node can answer before schism has seen that it runs
+		all = append(all, step{at: f.End, text: []fragment{{"schism restarts ", ""}, {list(names(down)), "strong"},
+			{".", ""}}, rank: ends})
+	}
+	if f.Healed >= 0 && s.window.contains(f.Healed) && len(f.Resolved().Effects[history.Commanded]) == 0 {
+		all = append(all, step{at: f.Healed, text: healed(f), rank: ends})
 	}
 	return all
 }
@@ -193,8 +205,14 @@ func (c timeline) struck(f history.FaultLife) []fragment {
 		t = append(t, fragment{c.cutWords(f), ""})
 	case all.Load != "":
 		t = append(t, fragment{"The clients send at most " + plain(all.Load) + ".", ""})
-	case len(all.Effects) > 0:
-		t = append(t, fragment{plain(judge.ShowStruck(all)) + ".", ""})
+	case len(all.Effects[history.Crashed]) > 0 && all.What != "":
+		t = append(t, fragment{"It is set: " + ellipsis(plain(all.What), 80) + ".", ""})
+	case len(all.Effects) > 0 && len(all.Effects[history.Commanded]) == 0:
+		text := judge.ShowStruck(all)
+		if moment, ok := strings.CutPrefix(all.What, strings.Join(all.Nodes, " ")+", "); ok {
+			text += ", " + ellipsis(moment, 120)
+		}
+		t = append(t, fragment{plain(text) + ".", ""})
 	default:
 		t = append(t, fragment{ellipsis(plain(all.What), 80) + ".", ""})
 	}
@@ -208,7 +226,7 @@ func (c timeline) cutWords(f history.FaultLife) string {
 	text := c.net.sentence(from, "can no longer")
 	for _, s := range c.strips {
 		if r := s.at(from); r.role == roleLeader && r.alone {
-			text += " " + name(s.node) + " still leads" + ofTerm("", r.term) + "."
+			text += " At about that time " + name(s.node) + " leads" + ofTerm("", r.term) + "."
 		}
 	}
 	return text
@@ -242,7 +260,7 @@ func (c timeline) leaderSteps(s story) []step {
 				t = append(t, fragment{" " + name(other.node) + " still believes it leads" + ofTerm("", o.term) + ".", ""})
 			}
 		}
-		all = append(all, step{at: r.from, text: t, rank: 3})
+		all = append(all, step{at: r.from, text: t, rank: 2, about: true})
 	}
 	return all
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/judge"
 	"schism/history"
 )
 
@@ -17,7 +18,8 @@ type story struct {
 	window        interval
 	folds         []interval
 	lanes         []lane
-	faults        []history.FaultLife // faults that overlap the window
+	faults        []history.FaultLife  // faults that overlap the window
+	causes        []*history.FaultLife // those that may have caused the anomaly, the likeliest first
 	steps         []step
 	contradiction *contradiction // nil if no two operations contradict each other by the clock
 }
@@ -57,7 +59,8 @@ func (c timeline) storyOf(a checker.Anomaly) (s story, ok bool) {
 	if s.ops = selectOperations(s.all); len(s.ops) == 0 {
 		return s, false
 	}
-	s.window = c.core(s.ops)
+	s.causes = judge.Causes(c.h, a)
+	s.window = c.core(s.ops, s.causes)
 	s.faults = c.faultsIn(s.window)
 	s.steps = c.steps(s)
 	s.folds = c.folds(s)
@@ -94,19 +97,17 @@ func selectOperations(all []proofOp) []proofOp {
 	return some
 }
 
-// core is the time from the first call to the last return. It includes the start of the faults that
-// were active at the focus, and the last change of leader before it.
-func (c timeline) core(ops []proofOp) interval {
+// core is the time from the first call to the last return. It includes the start of the possible
+// causes, and the last change of leader before the focus.
+func (c timeline) core(ops []proofOp, causes []*history.FaultLife) interval {
 	w := interval{ops[0].CallTime, ops[0].ReturnTime}
 	for _, o := range ops {
 		w.from = min(w.from, o.CallTime)
 		w.to = max(w.to, o.CallTime, o.ReturnTime)
 	}
 	focus := focusOf(ops)
-	for _, f := range c.h.Struck() {
-		if f.ActiveAt(focus.CallTime) && !refuted(f) {
-			w.from = min(w.from, f.Start)
-		}
+	for _, f := range causes {
+		w.from = min(w.from, f.Start)
 	}
 	for _, r := range slices.Backward(c.leaderships) {
 		if r.from > 0 && r.from <= focus.CallTime {
@@ -115,6 +116,21 @@ func (c timeline) core(ops []proofOp) interval {
 		}
 	}
 	return w
+}
+
+// turningPoint is the time whose links and nodes explain most: that of the focus, or an earlier one
+// if the likeliest cause that cut links or stopped nodes was over by then.
+func (c timeline) turningPoint(s story) time.Duration {
+	focus := focusOf(s.ops).CallTime
+	for _, f := range s.causes {
+		if r := f.Resolved(); len(cutLinks(r))+len(r.Effects.Any(history.Down, history.Paused)) > 0 {
+			if _, to := inPlace(*f, c.h.End); to < focus {
+				return to
+			}
+			break
+		}
+	}
+	return focus
 }
 
 // focusOf is the operation that broke the promise, or the last one if the anomaly names none.

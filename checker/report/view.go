@@ -51,7 +51,7 @@ type linkData struct {
 
 func (c timeline) view(s story, i int) (storyView, storyData) {
 	id := fmt.Sprintf("story%d", i+1)
-	focus := focusOf(s.ops).CallTime
+	focus := c.turningPoint(s)
 	big, small := c.layout(s, wide()), c.layout(s, slim())
 	description := c.describe(s)
 	links := c.links(focus)
@@ -62,7 +62,7 @@ func (c timeline) view(s story, i int) (storyView, storyData) {
 		Reason: c.reason(s),
 	}
 	for i, st := range s.steps {
-		v.Steps = append(v.Steps, stepView{i + 1, instant(st.at), int64(st.at), st.text, st.focus})
+		v.Steps = append(v.Steps, stepView{i + 1, st.when(), int64(st.at), st.text, st.focus})
 	}
 	d := storyData{ID: id, Wide: axisData(big.axis), Slim: axisData(small.axis), From: int64(s.window.from),
 		To: int64(s.window.to), Focus: int64(focus)}
@@ -130,11 +130,17 @@ func (c timeline) reason(s story) string {
 			return fmt.Sprintf("%s answered from its own state without first asking a majority whether it still leads. Look "+
 				"at how a leader serves reads (read index, lease).", name(focus.Node))
 		case r.role == roleFollower:
-			return fmt.Sprintf("%s was a follower and answered from its own state, which may lag behind. Look at how reads "+
-				"reach the leader.", name(focus.Node))
+			return fmt.Sprintf("%s was last seen as a follower, and answered from its own state, which may lag behind. "+
+				"Look at how reads reach the leader.", name(focus.Node))
 		}
 	case checker.LostWrite:
-		if rival, ok := rivalIn(s.ops); ok && len(judge.ForgetfulFaults(c.h, rival.CallTime, focus.CallTime)) > 0 {
+		rival, ok := rivalIn(s.ops)
+		if ok && rival.weight() > 0 && rival.Node != "" && c.net.anyCut(rival.CallTime) &&
+			!c.net.majority(rival.Node, rival.CallTime) && !c.net.majority(rival.Node, rival.ReturnTime) {
+			return fmt.Sprintf("%s acknowledged the write while it was cut off from a majority. Look at how many nodes "+
+				"must have a write before its acknowledgement.", name(rival.Node))
+		}
+		if ok && len(judge.ForgetfulFaults(c.h, rival.CallTime, focus.CallTime)) > 0 {
 			return "The write was acknowledged before it was safe on a majority of disks, or a restart did not bring it " +
 				"back. Look at what happens between append, fsync and acknowledgement."
 		}

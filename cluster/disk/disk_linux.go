@@ -125,6 +125,9 @@ func (d *Disk) prepare() error {
 // Data is the directory for programs.
 func (d *Disk) Data() string { return filepath.Join(d.point, "data") }
 
+// Files returns the folder that has the same files as Data, for reading them without the mount.
+func (d *Disk) Files() string { return filepath.Join(d.live, "data") }
+
 // Save makes everything that is there now survive a power loss.
 func (d *Disk) Save() error {
 	d.mu.Lock()

@@ -23,6 +23,7 @@ func Mount(string, string) (*Disk, error) { return nil, errLinux }
 func Release(string) error { return nil }
 
 func (*Disk) Data() string                                      { return "" }
+func (*Disk) Files() string                                     { return "" }
 func (*Disk) Save() error                                       { return errLinux }
 func (*Disk) Copy() error                                       { return errLinux }
 func (*Disk) Change(cluster.DiskChange) (did string, err error) { return "", errLinux }

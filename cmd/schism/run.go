@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 
+	"github.com/docker/go-units"
 	"github.com/spf13/cobra"
 
 	"schism/checker"
@@ -36,7 +38,27 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	flags.StringArrayVar(&f.set, "set", nil,
 		"override a value in the scenario: --set workload.rate=500/s; can be repeated")
 	flags.IntVar(&f.times, "repeat", 1, "how many times to run each scenario")
+	flags.Var(&maxData{"500MB", &f.options.MaxData}, "max-data",
+		"how much of the nodes' data a run keeps after an anomaly; 0: none")
 	completeWith(cmd, "runtime", runtimeChoices)
+}
+
+// maxData is the flag --max-data.
+type maxData struct {
+	text  string
+	bytes *int64
+}
+
+func (m *maxData) String() string { return m.text }
+func (m *maxData) Type() string   { return "size" }
+
+func (m *maxData) Set(text string) error {
+	size, err := units.FromHumanSize(text)
+	if err != nil {
+		return errors.New("write a size such as 2GB")
+	}
+	m.text, *m.bytes = text, cmp.Or(size, -1)
+	return nil
 }
 
 func runCommand() *cobra.Command {
@@ -51,7 +73,7 @@ terminal, otherwise one line per second. The verdict goes to standard output.
 
 Each run gets a directory, store/<scenario>/<start time>/ unless --out names another
 one. It has the resolved scenario.yaml, history.jsonl, result.json, report.html,
-schism.log and the logs of the nodes.
+schism.log and the logs of the nodes. After an anomaly, it also has the nodes' data.
 
 The history is also checked during the run. An anomaly is shown as soon as it is
 certain. --stop-on-anomaly then stops the clients and the faults; the run still ends

@@ -12,6 +12,9 @@ import (
 // lastRuns is how many runs that found nothing keep their directories.
 const lastRuns = 10
 
+// dataShare limits the copy of the nodes' data in a run to this part of the hunt's space.
+const dataShare = 20
+
 // tidy removes the directories of runs that are no longer needed: those that found nothing, except
 // for the last ones; and if the hunt takes too much space, those of anomalies that others have
 // found before, those before a finding, and undecided ones.

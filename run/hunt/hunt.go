@@ -65,10 +65,11 @@ type hunt struct {
 
 	mu       sync.Mutex // guards the rest
 	state    *State
-	running  map[int]bool // by the number of the run
-	stopped  []int        // the next run of each group that has given its job away
-	doing    string       // what the examiner does
-	failures int          // runs of the search in a row without a verdict
+	running  map[int]bool       // by the number of the run
+	stopped  []int              // the next run of each group that has given its job away
+	doing    string             // what the examiner does
+	drawings map[string]drawing // by the name and the place of the finding
+	failures int                // runs of the search in a row without a verdict
 }
 
 // player runs a scenario once, in a directory that it creates. on is nil if the run repeats a
@@ -92,7 +93,7 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 // playWhole is the player of real runs. Repetitions run as `schism run` would run their file.
 func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
 	o := h.o.Run
-	o.Out = dir
+	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	if on != nil {
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }

@@ -15,6 +15,7 @@ import (
 	"schism/checker/judge"
 	"schism/checker/report"
 	"schism/history"
+	"schism/run"
 )
 
 // mostLinks is how many of the runs that found the same have a link.
@@ -24,11 +25,11 @@ const mostLinks = 5
 func (h *hunt) writePage() error {
 	page := report.Hunt{Title: h.name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
 		Doubt: h.state.Doubt(), Undecided: h.reports("run", h.state.Undecided), Moments: h.state.Learned.Moments.rows()}
-	for _, f := range h.state.Findings {
+	for i, f := range h.state.Findings {
 		text, _ := os.ReadFile(h.file(f)) // the hunt has said so if there is none
 		control, _ := os.ReadFile(h.controlFile(f))
 		row := report.HuntFinding{Anomaly: f.Anomalies[0], Message: f.Message, Others: f.Messages()[1:], Often: f.Often(),
-			Text: string(text), Control: string(control)}
+			Text: string(text), Control: string(control), Drawing: h.draw(f, i)}
 		if dir := history.RunDir(h.path(f.Name)); exists(dir.Report()) {
 			row.Reports = append(row.Reports, report.HuntReport{Name: "the smallest scenario", Page: f.Name + "/report.html"})
 		}
@@ -40,6 +41,45 @@ func (h *hunt) writePage() error {
 		return err
 	}
 	return replace(h.path("index.html"), html)
+}
+
+// drawing is that of one run, which the time of its result identifies.
+type drawing struct {
+	of time.Time
+	*report.Drawing
+}
+
+// draw returns the drawing of a finding: that of its smallest scenario, or else of its first run.
+// It is nil if all its runs are gone.
+func (h *hunt) draw(f *Finding, number int) *report.Drawing {
+	dirs := []history.RunDir{history.RunDir(h.path(f.Name))}
+	for _, n := range f.Runs {
+		dirs = append(dirs, history.RunDir(h.runDir(n)))
+	}
+	for _, dir := range dirs {
+		info, err := os.Stat(dir.Result())
+		if err != nil {
+			continue
+		}
+		key := fmt.Sprint(f.Name, number)
+		if known := h.drawings[key]; known.of.Equal(info.ModTime()) {
+			return known.Drawing
+		}
+		result, unread := run.LoadResult(dir)
+		past, err := history.Load(dir.History())
+		if unread != nil || err != nil {
+			continue
+		}
+		first := func(a checker.Anomaly) bool { return a.Name == f.Anomalies[0] }
+		if i := slices.IndexFunc(result.Anomalies, first); i >= 0 {
+			if h.drawings == nil {
+				h.drawings = make(map[string]drawing)
+			}
+			h.drawings[key] = drawing{info.ModTime(), report.Draw(past, result.Anomalies[i], number)}
+			return h.drawings[key].Drawing
+		}
+	}
+	return nil
 }
 
 // reports returns links to the first of these runs that still have a report.

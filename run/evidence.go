@@ -1,0 +1,52 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"schism/checker"
+	"schism/cluster"
+	"schism/history"
+	"schism/internal/nodeset"
+	"schism/internal/waiting"
+	"schism/run/internal/evidence"
+)
+
+// usualMaxData is the default of Options.MaxData.
+const usualMaxData = 500_000_000
+
+// evidenceTime limits the questions about what the nodes run, and the copy of their data.
+const evidenceTime = 2 * time.Minute
+
+func (r *run) tested(ctx context.Context) []history.Tested {
+	ctx, cancel := context.WithTimeout(ctx, evidenceTime)
+	defer cancel()
+	return evidence.Tested(ctx, r.cluster, r.s.Program(r.o.Binary), r.dir)
+}
+
+// keepData copies the data of all nodes to the run's directory. A node is paused meanwhile, so its
+// copy is what a kill would have left.
+func (r *run) keepData(ctx context.Context) {
+	walker, can := r.cluster.(cluster.DataWalker)
+	if !can || r.o.MaxData < 0 {
+		return
+	}
+	waiting.Next(ctx, "the nodes' data to be copied")
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evidenceTime)
+	defer cancel()
+	share := cmp.Or(r.o.MaxData, usualMaxData) / int64(len(r.s.Nodes()))
+	_ = nodeset.Each(r.s.Nodes(), func(node string) error {
+		if r.cluster.PauseNode(ctx, node) == nil { // it may have exited
+			defer func() { _ = r.cluster.ResumeNode(context.WithoutCancel(ctx), node) }()
+		}
+		switch left, err := evidence.SaveData(ctx, walker, node, r.dir.Data(node), share); {
+		case err != nil:
+			r.log.Printf("! the copy of %s's data is incomplete: %v", node, err)
+		case len(left) > 0:
+			r.log.Printf("the copy of %s's data lacks %s, such as %s; --max-data raises the limit", node,
+				checker.ShowCount(len(left), "file"), history.PlainLine(left[0]))
+		}
+		return nil
+	})
+}
