@@ -25,6 +25,8 @@ var imports = []struct {
 	{"schism/internal/logline", []string{}},
 	{"schism/internal/browse", []string{"schism/checker/...", "schism/history", "schism/run/hunt"}},
 	{"schism/internal/logtime", []string{"schism/history", "schism/internal/logline"}},
+	{"schism/internal/pack", []string{"schism/checker/...", "schism/clients/exec", "schism/configs/strictyaml",
+		"schism/history", "schism/internal/logtime", "schism/run", "schism/scenario", "schism/systems/..."}},
 	{"schism/internal/nodeset", []string{}},
 	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
 	{"schism/internal/waiting", []string{}},
@@ -84,7 +86,7 @@ var imports = []struct {
 		"schism/systems", "schism/workload",
 	}},
 	{"schism/run", []string{
-		"schism/internal/clientlink",
+		"schism/internal/clientlink", "schism/internal/nodeset",
 		"schism/run/internal/...", "schism/internal/logtime",
 		"schism/clients", "schism/clients/exec", // client programs stay on this machine
 		"schism/scenario", "schism/systems", "schism/checker/...", "schism/clock", "schism/cluster",
@@ -105,7 +107,7 @@ var imports = []struct {
 		"schism/history"}},
 	// Only cmd links the tester and the target.
 	{"schism/cmd/...", []string{
-		"schism/internal/browse",
+		"schism/internal/browse", "schism/internal/pack",
 		"schism/run/...", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/history",
 		"schism/clients/exec", "schism/cluster", "schism/internal/inline", "schism/workload", // to check a client
 		"schism/history/importers",

@@ -138,7 +138,7 @@ Exit status of run, suite and check:
 	}
 	root.AddCommand(agentCommand(), checkCommand(), cleanCommand(), clientCommand(), doctorCommand(), explainCommand(),
 		fetchCommand(), findingsCommand(), historyCommand(), huntCommand(), initCommand(), listCommand(), nodeCommand(),
-		planCommand(), podCommand(), reportCommand(), runCommand(), schemaCommand(), serveCommand(), suiteCommand(),
-		versionCommand(), zooCommand())
+		packCommand(), planCommand(), podCommand(), reportCommand(), runCommand(), schemaCommand(), serveCommand(),
+		suiteCommand(), versionCommand(), zooCommand())
 	return root
 }

@@ -1,0 +1,220 @@
+package pack
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"schism/clients/exec"
+	"schism/scenario"
+	"schism/systems/commands"
+	"schism/systems/compose"
+)
+
+// gather finds the files of this machine that a scenario needs, and rewrites the scenario for their
+// places in a pack.
+func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
+	n, err := newNeeded(o.Without)
+	if err != nil {
+		return nil, err
+	}
+	var document yaml.Node
+	if err := yaml.Unmarshal(text, &document); err != nil {
+		return nil, err
+	}
+	root := document.Content[0] // the scenario has loaded
+	cluster, client := field(root, "cluster"), field(root, "client")
+	for _, program := range slices.Concat(scalars(cluster, "binary"), scalars(cluster, "tools")) {
+		n.move(program, "bin")
+	}
+	for _, folder := range scalars(cluster, "build") {
+		n.move(folder, "build")
+	}
+	for _, manifest := range scalars(field(cluster, "kubernetes"), "manifests") {
+		n.move(manifest, "manifests")
+	}
+	tls := field(field(client, "options"), "tls")
+	for _, file := range slices.Concat(scalars(tls, "ca"), scalars(tls, "cert"), scalars(tls, "key")) {
+		if s.Cluster.Kubernetes.Namespace == "" {
+			n.move(file, "tls")
+		} else { // it opens a database that stays
+			file.Value = path.Join("tls", filepath.Base(file.Value))
+			n.warn("%s belongs to a database that stays, so it is not in the pack", file.Value)
+		}
+	}
+	if project, ok := commands.Without(s.Cluster.Options).(*compose.Project); ok {
+		n.stack(field(cluster, "compose"), project)
+	}
+	if program, ok := s.Client.Options.(*exec.Driver); ok {
+		n.client(client, program, o.With)
+	} else if len(o.With) > 0 {
+		return nil, fmt.Errorf("--with adds files to a client program, and the scenario %s has none", s.Name)
+	}
+	if field(cluster, "binary") != nil && s.Cluster.Runtime == "process" {
+		n.arguments(field(cluster, "command"), field(cluster, "env"))
+	}
+	if n.err == nil {
+		n.scenario, n.err = yaml.Marshal(root)
+	}
+	return n, n.err
+}
+
+// field returns the value of a key in a mapping, or nil.
+func field(n *yaml.Node, key string) *yaml.Node {
+	for i := 0; n != nil && n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
+		if n.Content[i].Value == key {
+			return n.Content[i+1]
+		}
+	}
+	return nil
+}
+
+// scalars returns the value of a key, or all values below it.
+func scalars(n *yaml.Node, key string) []*yaml.Node { return leaves(field(n, key)) }
+
+func leaves(nodes ...*yaml.Node) (all []*yaml.Node) {
+	for _, n := range nodes {
+		if n != nil && n.Kind == yaml.ScalarNode {
+			all = append(all, n)
+		} else if n != nil {
+			all = append(all, leaves(n.Content...)...)
+		}
+	}
+	return all
+}
+
+// move puts the file or folder that a value names into a folder of the pack. The name of a program
+// on the PATH stays as it is.
+func (n *needed) move(value *yaml.Node, folder string) {
+	if filepath.IsAbs(value.Value) {
+		value.Value = "./" + n.place(value.Value, folder)
+	}
+}
+
+// stack takes a compose file with all that it builds from and reads. It leaves out the folders to
+// which the user's own stack writes.
+func (n *needed) stack(value *yaml.Node, p *compose.Project) {
+	sources, err := p.Sources()
+	if err != nil {
+		n.err = err
+		return
+	}
+	folder := filepath.Dir(p.File)
+	own := mentioned([]string{p.File})
+	if env := filepath.Join(folder, ".env"); exists(env) {
+		own = append(own, env)
+	}
+	text, _ := os.ReadFile(p.File) // Sources has read it
+	for _, source := range sources {
+		if !slices.Contains(absolutePaths(string(text)), source) {
+			own = append(own, source)
+		} else if isPrivate(source) {
+			n.warn("%s names %s, which is not in the pack: write a relative path there", p.Name(), source)
+		}
+	}
+	value.Value = path.Join(n.placeTogether(folder, own, "stack"), p.Name())
+}
+
+// projectFiles are what a compiler or an interpreter reads, although no command names it.
+var projectFiles = map[string][]string{
+	"cargo":   {"Cargo.toml", "Cargo.lock", "src"},
+	"go":      {"go.mod", "go.sum"},
+	"node":    {"package.json"},
+	"python3": {"requirements.txt"},
+}
+
+// client takes the files that the command of a client program names, and those that these name in
+// turn. Its folder is mostly that of the scenario, which may have anything else.
+func (n *needed) client(node *yaml.Node, program *exec.Driver, more []string) {
+	var own []string
+	for _, word := range pathWord.FindAllString(program.Exec.String(), -1) {
+		for _, name := range append(projectFiles[word], word) {
+			if file := filepath.Join(program.Dir, name); !filepath.IsAbs(name) && exists(file) {
+				own = append(own, file)
+			}
+		}
+	}
+	for _, name := range more {
+		file, _ := filepath.Abs(name) // place reports what it cannot read
+		own = append(own, file)
+	}
+	if dir := field(node, "dir"); dir != nil {
+		dir.Value = n.placeTogether(program.Dir, mentioned(own), "client")
+	}
+	if program.Image == "" {
+		n.arguments(field(node, "exec"), field(node, "env"))
+	}
+}
+
+// arguments takes the files that commands and variables name by absolute paths. Only the current
+// folder can stand for the pack there.
+func (n *needed) arguments(nodes ...*yaml.Node) {
+	for _, value := range leaves(nodes...) {
+		for _, file := range absolutePaths(value.Value) {
+			if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() && isPrivate(file) {
+				value.Value = strings.ReplaceAll(value.Value, file, "${PWD}/"+n.place(file, "files"))
+			}
+		}
+	}
+}
+
+var (
+	pathWord     = regexp.MustCompile(`[\pL\pN_./+-]+`)
+	absolutePath = regexp.MustCompile(`(?:^|[\s"'=,\[])(/[\pL\pN_./+-]+)`)
+	imported     = regexp.MustCompile(`(?:\b(?:import|from|mod) +|["']\./)(\w+)`)
+	plainName    = regexp.MustCompile(`[^\w.-]`)
+	ofSystem     = regexp.MustCompile(`^/(bin|dev|etc|lib\w*|opt|proc|run|sbin|sys|usr|var/(lib|run))(/|$)`)
+)
+
+func absolutePaths(text string) (all []string) {
+	for _, m := range absolutePath.FindAllStringSubmatch(text, -1) {
+		all = append(all, m[1])
+	}
+	return all
+}
+
+// isPrivate reports whether a path is one of the sender's own, and not of the operating system.
+func isPrivate(path string) bool { return !ofSystem.MatchString(path) }
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// longestSource limits the files in which mentioned looks for names.
+const longestSource = 1 << 20
+
+// mentioned adds the files that these files name or import, and so on.
+func mentioned(files []string) []string {
+	add := func(file string, folders bool) {
+		info, err := os.Stat(file)
+		if err == nil && (folders || info.Mode().IsRegular()) && !slices.Contains(files, file) {
+			files = append(files, file)
+		}
+	}
+	for i := 0; i < len(files); i++ {
+		text, err := scenario.ReadFile(files[i], longestSource)
+		if err != nil || len(text) > longestSource || slices.Contains(text, 0) { // a folder, or a binary
+			continue
+		}
+		folder := filepath.Dir(files[i])
+		for _, word := range pathWord.FindAllString(string(text), -1) {
+			if !filepath.IsAbs(word) && strings.Contains(word, ".") {
+				add(filepath.Join(folder, word), false)
+			}
+		}
+		for _, m := range imported.FindAllStringSubmatch(string(text), -1) {
+			add(filepath.Join(folder, m[1]+filepath.Ext(files[i])), false)
+			if module := filepath.Join(folder, m[1]); exists(filepath.Join(module, "__init__.py")) {
+				add(module, true)
+			}
+		}
+	}
+	return files
+}
