@@ -88,13 +88,13 @@ func TestInterrupt(t *testing.T) {
 			s := cutLeader(t, "cluster.options.defects="+defects, "workload.duration=1m", "nemesis.0.for=50s")
 			ctx, interrupt := context.WithCancel(t.Context())
 			o := inMemory(t)
-			o.Progress = when{t: t, text: "links silent", do: func() { time.AfterFunc(time.Second, interrupt) }}
+			o.Progress = when{t: t, text: "links silent", do: func() { time.AfterFunc(9*time.Second, interrupt) }}
 			outcome, h := mustRun(ctx, t, s, o)
 			complete(t, outcome.Dir)
-			if f := h.Faults[0]; f.Gone == nil || !*f.Gone || f.End-f.Active != time.Second {
+			if f := h.Faults[0]; f.Gone == nil || !*f.Gone || f.End-f.Active != 9*time.Second {
 				t.Errorf("the interrupt did not heal the partition of 50 s at once: %+v", f)
 			}
-			const at = "after 2s of 1m0s"
+			const at = "after 10s of 1m0s"
 			if r := outcome.Result; h.Interrupted != at || r.Verdict != want || !slices.ContainsFunc(r.Worth,
 				func(w checker.Worth) bool { return !w.Holds && strings.HasPrefix(w.Seen, "interrupted "+at) }) {
 				t.Errorf("interrupted %q, and %v by %+v", h.Interrupted, r.Verdict, r.Worth)

@@ -14,17 +14,19 @@ workload:
   name: mutex
   clients: 10
   rate: 200/s
-  keys: 6 # so that some lock is held when the nodes die
+  keys: 30 # more than the clients, whose unanswered releases could each explain one free lock
   duration: 2m # maximum
   stop: after-faults
   timeout: 300ms
   mix: {acquire: 2, release: 1} # held most of the time
   retry: same-identity # clients find the new leader
 nemesis:
-  - at: 1s
+  - at: 0s
     sequence:
+      - {until: written, within: 20s}
+      - {wait: 1s} # clients take most locks
       - {kill: all, for: 500ms}
-      - {until: leader, within: 20s}
+      - {until: written, within: 20s}
       - {wait: 1s} # clients try every lock many times
 require:
   ok-rate: 5/s # most attempts find the lock held

@@ -21,10 +21,12 @@ workload:
   mix: {enqueue: 3, dequeue: 2} # never empty for long
   retry: same-identity # clients find the new leader
 nemesis:
-  - at: 1s
+  - at: 0s
     sequence:
+      - {until: written, within: 20s}
+      - {wait: 1s} # the queues fill
       - {kill: all, for: 500ms}
-      - {until: leader, within: 20s}
+      - {until: written, within: 20s}
       - {wait: 1s}
 require:
   ok-rate: 5/s
