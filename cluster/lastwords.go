@@ -56,6 +56,12 @@ var denied = regexp.MustCompile(`(?mi)^.*(address (already )?in use|EADDRINUSE|n
 
 const afterDenial = 8 << 10
 
+// causedBy matches a cause in a stack trace of Java. The last one is the first that was thrown. It
+// counts if the log ends within afterCause bytes.
+var causedBy = regexp.MustCompile(`(?m)^Caused by: (.*)$`)
+
+const afterCause = 2 << 10
+
 // LastWords returns the line that best explains why a process exited: the line that blames the
 // machine or names its crash, or otherwise the last one. The log of this process is between the
 // offsets from and to.
@@ -69,6 +75,9 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	}
 	if line := crash.Find(text); line != nil {
 		return string(line)
+	}
+	if all := causedBy.FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
+		return string(all[len(all)-1][1])
 	}
 	text = bytes.TrimSpace(withoutUsage(text))
 	return string(text[bytes.LastIndexByte(text, '\n')+1:])

@@ -11,6 +11,7 @@ func TestLastWords(t *testing.T) {
 		"":                              "",
 		"started\nthe disk is full\n\n": "the disk is full",
 		"started\npanic: index out of range\n\ngoroutine 1 [running]:\nmain.main()\n": "panic: index out of range",
+		"Caused by: a\nCaused by: an old epoch\n\tat main\nExiting JVM\n":             "an old epoch",
 		"EADDRINUSE\nshut down\n":                                          "EADDRINUSE",
 		"SIGABRT: abort\nPC=0x495081 m=0\nrax 0x0\n":                       "SIGABRT: abort",
 		"fatal error: out of memory\n" + strings.Repeat("stack\n", 10_000): "fatal error: out of memory",
