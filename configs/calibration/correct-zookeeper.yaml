@@ -3,6 +3,10 @@
 #
 # With its default settings, ZooKeeper does not survive a power loss soon after its first start: it
 # does not fsync its first snapshot, and refuses to start without one. The control trusts the log.
+#
+# Nor does a follower start again that dies after it has saved the leader's snapshot, and before it
+# has saved the new epoch: https://github.com/apache/zookeeper/pull/1109. That is stale-epoch, and
+# new-epoch is its control. No setting avoids it, so the hunt needs `--ignore crashed-node`.
 name: correct-zookeeper
 description: ZooKeeper with a write before each read, from which a hunt starts.
 cluster:
@@ -35,3 +39,30 @@ variants:
     expect: {verdict: invalid, anomalies: [crashed-node]}
   control:
     cluster: {env: {JAVA_TOOL_OPTIONS: -Dzookeeper.snapshot.trust.empty=true}}
+  stale-epoch:
+    cluster: {env: {JAVA_TOOL_OPTIONS: -Dzookeeper.forceSnapshotSync=true}} # as for a node that is far behind
+    nemesis:
+      - at: 0s
+        sequence:
+          - {until: written, within: 90s}
+          - kill: n1
+            name: away
+            meanwhile:
+              - {kill: [n2, n3], for: 100ms} # they begin a new epoch
+              - {until: written, within: 90s}
+              - {until: {after: rename, files: "*/snapshot.*.tmp", at: n1}, within: 90s, end: away, name: saved}
+              - {kill: nodes of saved, for: 100ms}
+    expect: {verdict: invalid, anomalies: [crashed-node]}
+  new-epoch:
+    cluster: {env: {JAVA_TOOL_OPTIONS: -Dzookeeper.forceSnapshotSync=true}}
+    nemesis:
+      - at: 0s
+        sequence:
+          - {until: written, within: 90s}
+          - kill: n1
+            name: away
+            meanwhile:
+              - {kill: [n2, n3], for: 100ms}
+              - {until: written, within: 90s}
+              - {until: {after: rename, files: "*/currentEpoch.tmp", at: n1}, within: 90s, end: away, name: saved}
+              - {kill: nodes of saved, for: 100ms}
