@@ -54,6 +54,9 @@ func (r *run) runAway(ctx context.Context, there cluster.Remote) (*Outcome, erro
 	if r.o.StopOnAnomaly {
 		job.Args = append(job.Args, "--stop-on-anomaly")
 	}
+	if r.o.MaxData != 0 {
+		job.Args = append(job.Args, fmt.Sprint("--max-data=", max(0, r.o.MaxData)))
+	}
 	if err := there.Send(ctx, job); err != nil {
 		return nil, err
 	}

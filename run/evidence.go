@@ -29,7 +29,7 @@ func (r *run) tested(ctx context.Context) []history.Tested {
 // copy is what a kill would have left.
 func (r *run) keepData(ctx context.Context) {
 	walker, can := r.cluster.(cluster.DataWalker)
-	if !can || r.o.MaxData < 0 {
+	if !can || r.o.MaxData < 0 || r.s.Program(r.o.Binary).Running { // the data of such pods are not ours
 		return
 	}
 	waiting.Next(ctx, "the nodes' data to be copied")
