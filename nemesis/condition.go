@@ -37,14 +37,15 @@ const (
 	fired   test = "fired" // the failpoint fired count times since the sequence began
 	held    test = "hold"  // exactly count nodes have the operation's entry on their disks
 
-	answered test = "answered" // a background operation of the schedule has its answer
-	wrote    test = "written"  // a write has succeeded since the last fault began or ended
-	reached  test = "reached"  // a node writes a line or makes a call
+	answered  test = "answered"  // a background operation of the schedule has its answer
+	wrote     test = "written"   // a write has succeeded since the last fault began or ended
+	recovered test = "recovered" // also, every node is back
+	reached   test = "reached"   // a node writes a line or makes a call
 )
 
 // conditions lists an example of each condition, for error messages.
-const conditions = "written, leader, leader changed, leader == n1, leader != n1, the same with region-leader, " +
-	"fired ack.hold, " +
+const conditions = "written, recovered, leader, leader changed, leader == n1, leader != n1, " +
+	"the same with region-leader, fired ack.hold, " +
 	"fired ack.hold at n1 4 times, 3 hold NAME, answered NAME, {log: PATTERN}, {before: fsync}"
 
 var (
@@ -59,8 +60,8 @@ const ofRegion = "region-"
 
 // UnmarshalText reads a condition.
 func (c *Condition) UnmarshalText(text []byte) error {
-	if test(text) == wrote {
-		*c = Condition{test: wrote}
+	if t := test(text); t == wrote || t == recovered {
+		*c = Condition{test: t}
 		return nil
 	}
 	bare, region := bytes.CutPrefix(text, []byte(ofRegion))
@@ -152,7 +153,7 @@ func (c Condition) FromWithin() bool { return c.test == fired || c.test == held 
 
 // ofLeaders reports whether the condition is about who leads.
 func (c Condition) ofLeaders() bool {
-	return !c.FromWithin() && c.test != wrote && c.test != answered && c.test != reached
+	return !c.FromWithin() && !slices.Contains([]test{wrote, recovered, answered, reached}, c.test)
 }
 
 // check reports a node that does not exist, and a moment that cannot come.
@@ -252,8 +253,14 @@ func (n *Nemesis) look(ctx context.Context, c Condition, mark int) (seen string,
 	switch c.test {
 	case held:
 		return n.count(ctx, c)
-	case wrote:
-		return "no write succeeded", n.Env.Written != nil && n.Env.Written(), nil
+	case wrote, recovered:
+		if n.Env.Written == nil || !n.Env.Written() {
+			return "no write succeeded", false, nil
+		}
+		if c.test == recovered && n.Env.Recovered != nil {
+			seen, err = n.Env.Recovered(ctx)
+		}
+		return seen, seen == "", err
 	case answered:
 		return c.name + " has not been answered", n.Env.operations.isAnswered(c.name), nil
 	}

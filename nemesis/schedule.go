@@ -62,7 +62,7 @@ func (s Schedule) StartsNodes(seed uint64, length, after time.Duration) bool {
 	return slices.ContainsFunc(s.Plan(seed, length), func(p Planned) bool {
 		switch p.What.Fault.(type) {
 		case *Kill, *Restart, *RollingRestart, *CorruptTail, *PowerLoss, *tornPowerLoss, *FullDisk, *BrokenDisk:
-			return p.At >= after && !p.What.Names(Leader, FormerLeader, Followers, RegionLeader)
+			return p.At >= after && !p.What.Names(Leader, FormerLeader, Followers, OneFollower, RegionLeader)
 		}
 		return false
 	})

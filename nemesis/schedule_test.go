@@ -230,7 +230,7 @@ func TestDecode_Errors(t *testing.T) {
 		"- {at: 1s, kill: n1, until: leader, for: 1s}": "s.yaml:2:39: a fault has either " +
 			"for or until, not both",
 		"- {at: 1s, kill: n1, until: a leader}": `s.yaml:2:31: unknown condition ` +
-			`"a leader" (known: written, leader, leader changed, leader == n1, leader != n1, the same with ` +
+			`"a leader" (known: written, recovered, leader, leader changed, leader == n1, leader != n1, the same with ` +
 			`region-leader, fired ack.hold, ` +
 			`fired ack.hold at n1 4 times, 3 hold NAME, answered NAME, {log: PATTERN}, {before: fsync})`,
 		"- {at: 1s, sequence: [{until: leader != n8, within: 1s}]}": `s.yaml:2:33: unknown node "n8": ` +

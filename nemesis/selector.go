@@ -27,6 +27,7 @@ const (
 	FormerLeader Selector = "former-leader"
 	RegionLeader Selector = "region-leader"
 	Followers    Selector = "followers"
+	OneFollower  Selector = "one-follower"
 	One          Selector = "one"
 	Minority     Selector = "minority"
 	Majority     Selector = "majority"
@@ -49,6 +50,7 @@ func Selectors() []SelectorKind {
 		{FormerLeader, "the most recent leader other than the current one"},
 		{RegionLeader, "the node that reports that it holds the region lease, with the highest epoch"},
 		{Followers, "all nodes with data but the leader"},
+		{OneFollower, "a random one of the followers"},
 		{One, "a random node"},
 		{Minority, "random nodes, the largest minority of those with data"},
 		{Majority, "random nodes, the smallest majority of those with data"},
@@ -73,7 +75,7 @@ func (s Selector) isWord() bool {
 // size returns how many of n nodes s chooses, or -1 for rest.
 func (s Selector) size(n int) int {
 	switch s {
-	case Leader, FormerLeader, RegionLeader, One:
+	case Leader, FormerLeader, RegionLeader, OneFollower, One:
 		return 1
 	case Followers:
 		return n - 1
@@ -344,7 +346,7 @@ func (p *Picker) free(s Selector, among []string) []string {
 			fits = node == p.region
 		case s.step() != "":
 			fits = slices.Contains(p.again, node)
-		case s == Followers:
+		case s == Followers || s == OneFollower:
 			fits = node != p.leader && p.layout.Holds(node)
 		case slices.Contains(p.nodes, string(s)):
 			fits = node == string(s)
@@ -362,7 +364,7 @@ func (p *Picker) lookUp(ctx context.Context, s Selector) (err error) {
 	case s.step() != "":
 		p.again, err = p.steps.await(ctx, s.step())
 		p.again = slices.DeleteFunc(slices.Clone(p.again), func(n string) bool { return !slices.Contains(p.nodes, n) })
-	case (s == Leader || s == Followers) && p.leader == "":
+	case (s == Leader || s == Followers || s == OneFollower) && p.leader == "":
 		p.leader, err = p.leaders.Leader(ctx)
 	case s == RegionLeader && p.region == "":
 		p.region, err = p.leaders.RegionLeader(ctx)

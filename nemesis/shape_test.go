@@ -189,3 +189,17 @@ func TestArrows_NoTarget(t *testing.T) {
 		}
 	}
 }
+
+func TestOneFollower(t *testing.T) {
+	chosen := make(map[string]bool)
+	for seed := range uint64(50) {
+		cut := aim(t, &Cut{Arrows{{From: OneFollower, To: Leader}}}, five, seed).Cut
+		if len(cut) != 1 {
+			t.Fatalf("seed %d cuts %v, want one link", seed, cut)
+		}
+		chosen[cut[0][0]] = true
+	}
+	if len(chosen) != 4 || chosen["n2"] {
+		t.Errorf("chose %v, want each node but the leader n2", chosen)
+	}
+}

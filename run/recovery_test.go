@@ -112,3 +112,31 @@ func TestRun_Recovery(t *testing.T) {
 		})
 	}
 }
+
+// The next fault waits until every node is back. If one never is, it does not strike.
+func TestRun_UntilRecovered(t *testing.T) {
+	for name, c := range map[string]struct {
+		system, defect, until string
+		strikes               bool
+		after                 time.Duration
+	}{
+		"all is well":               {"memory", "", "recovered", true, 2 * time.Second},
+		"a node loads":              {"memory", "deposed-loads", "recovered", true, 45 * time.Second},
+		"a node applies nothing":    {"memory", "deposed-stuck", "recovered", false, 0},
+		"a write does not show it":  {"memory", "deposed-stuck", "written", true, 2 * time.Second},
+		"a node serves no more":     {"plain-memory", "deposed-astray", "recovered", false, 0},
+		"only the leader ever does": {"plain-memory", "leader-only", "recovered", true, 2 * time.Second},
+	} {
+		virtually(t, name, func(t *testing.T) {
+			s := cutLeader(t, "cluster.nodes=3", "workload.clients=6", "workload.rate=30/s", "workload.duration=2m",
+				"workload.stop=after-faults", "cluster.system="+c.system, "cluster.options.defects=["+c.defect+"]",
+				"nemesis=[{at: 1s, sequence: [{partition: [n1, rest], for: 1s}, {until: "+c.until+", within: 50s}, "+
+					"{kill: n1, for: 100ms}]}]")
+			_, h := mustRun(t.Context(), t, s, inMemory(t))
+			struck := h.Struck()
+			if len(struck) == 2 != c.strikes || c.strikes && struck[1].Start < c.after {
+				t.Errorf("struck: %+v\nwant the kill: %t, after %v", struck, c.strikes, c.after)
+			}
+		})
+	}
+}

@@ -84,7 +84,7 @@ func (s *Scenario) checkAbilities(d *strictyaml.Document) {
 		if step.Fault == nil && step.Ask == nil {
 			hint = "wait for a time instead: {wait: 2s}"
 		}
-		if !leader && step.Names(nemesis.Leader, nemesis.FormerLeader, nemesis.Followers) {
+		if !leader && step.Names(nemesis.Leader, nemesis.FormerLeader, nemesis.Followers, nemesis.OneFollower) {
 			d.Errorf(s.wayOut(hidesLeader, hint), at, "%s: the system %s %s", step, s.Cluster.Name(), hidesLeader)
 		}
 		switch names := step.Names(nemesis.RegionLeader); {

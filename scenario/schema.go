@@ -161,9 +161,9 @@ func (g *schemer) own(t reflect.Type) (schema, bool) {
 	case reflect.TypeFor[nemesis.Step]():
 		return g.ref("step"), true
 	case reflect.TypeFor[nemesis.Condition]():
-		words := pattern(`^(written|(region-)?leader( changed|\s*[=!]=\s*\S+)?|fired \S+( at \S+)?( \d+ times)?|\d+ hold `+
-			`\S+|answered \S+)$`,
-			"written, leader, leader changed, "+
+		words := pattern(`^(written|recovered|(region-)?leader( changed|\s*[=!]=\s*\S+)?|`+
+			`fired \S+( at \S+)?( \d+ times)?|\d+ hold \S+|answered \S+)$`,
+			"written, recovered, leader, leader changed, "+
 				"leader == n1, leader != n1, the same of the region-leader, fired ack.hold at n1 4 "+
 				"times, 3 hold NAME, answered NAME")
 		return schema{"anyOf": []schema{words, g.structure(reflect.TypeFor[nemesis.Moment]())}}, true

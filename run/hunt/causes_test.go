@@ -20,7 +20,7 @@ import (
 func fixed(t *testing.T) *space {
 	s := few(t)
 	s.base.Text = []byte("name: store\ncluster: {nodes: 3}\nworkload: {clients: 3, keys: 1}")
-	s.combinations, s.varied = 1, nil
+	s.combinations, s.varied = s.combinations[:1], nil
 	s.open = []dimension{{"workload.name", oneOf("register", "list-append")}}
 	return s
 }

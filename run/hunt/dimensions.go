@@ -34,7 +34,7 @@ func dimensions() []dimension {
 		{"workload.mix", drawMix},
 		{"workload.clients", oneOf("10", "20", "30", "30", "60")},
 		{"workload.watchers", oneOf("true")},
-		{"workload.rate", oneOf("150/s", "150/s", "150/s", "150/s", "600/s")},
+		{"workload.rate", oneOf("60/s", "60/s", "150/s", "150/s", "150/s", "150/s", "600/s")},
 		{"workload.keys", oneOf("1", "3", "20")},
 		{"workload.timeout", oneOf("500ms", "500ms", "2s", "6s")},
 		{"workload.aborts", oneOf("0%", "10%")},

@@ -35,12 +35,34 @@ func (s *space) draw(seed uint64, n int) (*scenario.Scenario, error) {
 // All runs of a group have the same cluster.
 func (s *space) drawWith(l lessons, seed uint64, n int) (*scenario.Scenario, error) {
 	random := rand.New(rand.NewPCG(seed, uint64(n)))
-	ofGroup := rand.New(rand.NewPCG(seed+1, uint64((n-1)/groupSize)))
-	d := &draft{space: s, lessons: l, random: random, combination: ofGroup.IntN(s.combinations)}
+	group := (n - 1) / groupSize
+	ofGroup := rand.New(rand.NewPCG(seed+1, uint64(group)))
+	d := &draft{space: s, lessons: l, random: random, combination: s.combination(seed, group)}
 	if err := d.settle(n, ofGroup); err != nil {
 		return nil, err
 	}
 	return d.withFaults(n, d.faultKinds(ofGroup))
+}
+
+// combination returns the combination of a group. Each one has its turn before any comes again, and
+// the next one is least like those before it. So a short hunt meets most pairs of values.
+func (s *space) combination(seed uint64, group int) (next int) {
+	left := rand.New(rand.NewPCG(seed+3, uint64(group/len(s.combinations)))).Perm(len(s.combinations))
+	likeness := make([]int, len(left))
+	for range group%len(left) + 1 {
+		next = slices.MinFunc(left, func(a, b int) int { return likeness[a] - likeness[b] })
+		left = slices.DeleteFunc(left, func(c int) bool { return c == next })
+		for _, c := range left {
+			equal := 0
+			for path, value := range s.combinations[c] {
+				if s.combinations[next][path] == value {
+					equal++
+				}
+			}
+			likeness[c] += equal * equal
+		}
+	}
+	return next
 }
 
 // draft is a scenario while it is drawn.
@@ -130,6 +152,9 @@ func (d *draft) withFaults(n int, kinds []nemesis.Kind) (one *scenario.Scenario,
 	}
 	if one := d.withMoments(n, kinds); one != nil {
 		return one, nil
+	}
+	if n%2 == 0 { // otherwise later writes cover what a node has lost
+		d.writeOnce(30)
 	}
 	for range maxDraws {
 		if one, err = d.with(d.schedule(kinds)); err == nil {

@@ -11,14 +11,8 @@ import (
 	"schism/nemesis"
 )
 
-// An episode is a few faults inside each other, most of them at the same nodes:
-//
-//	a strain, under which the cluster goes on    delay: {by: 200ms, links: rest->leader}
-//	  a failure, to which it must react            partition: [the same nodes, rest]
-//	    a second one, while it does so               kill: leader
-//
-// Independent faults seldom meet at one node within one time-out, and many of them hide each other.
-// A delay inside a cut has no effect, for example, but a cut inside a delay has.
+// An episode is a few faults that belong together, most of them at the same nodes. Independent faults
+// seldom meet at one node within one time-out.
 type episode struct {
 	*writer
 	victims  nemesis.Selector
@@ -44,18 +38,21 @@ func (w *writer) newEpisode(victims nemesis.Selector) *episode {
 	return &episode{writer: w, victims: victims, letter: 'a' + rune((w.episodes-1)%26)}
 }
 
-// episode writes one episode, as a single step.
-func (w *writer) episode() string {
-	e := w.newEpisode(w.selector())
-	if w.elects && !w.base.Flat && w.chance(13) {
-		if step, ok := e.succession(); ok {
-			return step
-		}
-	}
+// nested writes faults inside each other:
+//
+//	a strain, under which the cluster goes on    delay: {by: 200ms, links: rest->leader}
+//	  a failure, to which it must react            partition: [the same nodes, rest]
+//	    a second one, while it does so               kill: leader
+//
+// In another order, they would hide each other: a delay inside a cut has no effect.
+func (e *episode) nested() string {
+	w := e.writer
 	strain, strained := w.kind(nemesis.StrainsNodes, nemesis.StrainsLinks)
 	failure, fails := w.kind(nemesis.CutsLinks, nemesis.StopsNodes, nemesis.Maintains)
+	twice := 10 // the percentage of failures under a strain that have a second one
 	if strings.Contains(strain.Form.Text, "$rate") { // a node starts again with a clock that is right
 		failure, fails = w.kind(nemesis.CutsLinks)
+		twice = 0
 	}
 	switch {
 	case !fails && !strained:
@@ -72,7 +69,7 @@ func (w *writer) episode() string {
 	if e.chosenBy == "" { // a strain of all nodes, such as another load, needs time to have an effect
 		return during(outer, e.wait(1), e.failure(failure, 50))
 	}
-	return during(outer, e.failure(e.sparing(outer, failure), 10))
+	return during(outer, e.failure(e.sparing(outer, failure), twice))
 }
 
 // sparing replaces a cut that would hide a strain of one direction by a cut of the other one.
@@ -113,24 +110,6 @@ func (e *episode) second(fault, first string) string {
 		return e.lasting(fault)
 	}
 	return during(fault, "{end: "+first+"}", e.wait(failover/2))
-}
-
-// succession writes a failure of the leader, and one of the next leader when that has acknowledged
-// a few writes. The two then have logs that disagree. Mostly they fail in the same way.
-func (e *episode) succession() (step string, ok bool) {
-	first, ok := e.deposing()
-	if !ok {
-		return "", false
-	}
-	second := first
-	if other, ok := e.deposing(); ok && e.chance(40) {
-		second = other
-	}
-	outer := e.fault(first, nemesis.Leader)
-	name := e.name()
-	return during(outer, fmt.Sprintf("{until: leader changed, within: %v}", e.patience()),
-		e.wait(pick(e.random, []float64{unnoticed / 2, unnoticed / 2, unnoticed})),
-		e.second(e.fault(second, nemesis.Leader), name)), true
 }
 
 // isolations are the forms of cuts after which no other node hears the victims.
@@ -204,8 +183,8 @@ const leastDrift = 0.05
 
 // kind chooses a fault of one of the classes, if the run has any.
 func (w *writer) kind(classes ...nemesis.Class) (kind nemesis.Kind, ok bool) {
-	return w.weighted(slices.DeleteFunc(slices.Clone(w.kinds), func(k nemesis.Kind) bool {
-		return !slices.Contains(classes, k.Form.Class) || w.drift < leastDrift && strings.Contains(k.Form.Text, "$rate")
+	return w.weighted(slices.DeleteFunc(ofClasses(w.kinds, classes), func(k nemesis.Kind) bool {
+		return w.drift < leastDrift && strings.Contains(k.Form.Text, "$rate")
 	}))
 }
 
@@ -219,6 +198,14 @@ func (w *writer) weighted(kinds []nemesis.Kind) (kind nemesis.Kind, ok bool) {
 		return kind, false
 	}
 	return pick(w.random, lots), true
+}
+
+// follower returns the selector of a node that does not lead, as far as that is known.
+func (w *writer) follower() nemesis.Selector {
+	if w.leads {
+		return nemesis.OneFollower
+	}
+	return nemesis.One
 }
 
 // selector chooses the victims of an episode. Most bugs need a fault of the leader.

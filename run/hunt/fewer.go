@@ -186,7 +186,8 @@ func hollow(step *yaml.Node) {
 }
 
 var selector = regexp.MustCompile(
-	`\b(nodes of \w+|(\w+-)?leader\b|followers\b|one\b|minority\b|majority\b|all\b|random\(\d+\)|n\d+\b)`)
+	`\b(nodes of \w+|(\w+-)?leader\b|followers\b|one(-follower)?\b|minority\b|majority\b|all\b|random\(\d+\)|` +
+		`n\d+\b)`)
 
 // selectorIn returns the first selector of a fault, or "".
 func selectorIn(n *yaml.Node) string {

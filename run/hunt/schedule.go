@@ -25,6 +25,7 @@ type writer struct {
 	random *rand.Rand
 	elects bool           // the others choose a new leader if one fails
 	kinds  []nemesis.Kind // those that this run has
+	all    []nemesis.Kind // before it left some out; a shape may need them
 	// beat is the unit of all times: how long the system takes to notice that a node is gone. Bugs
 	// hide just below and just above it.
 	beat     time.Duration
@@ -35,7 +36,7 @@ type writer struct {
 }
 
 func (d *draft) writer(kinds []nemesis.Kind) *writer {
-	w := &writer{draft: d, random: d.random, kinds: kinds, drift: drift(d.calm)}
+	w := &writer{draft: d, random: d.random, kinds: kinds, all: kinds, drift: drift(d.calm)}
 	w.beat = pick(w.random, []time.Duration{300 * time.Millisecond, time.Second, 2 * time.Second})
 	if election := d.calm.ElectionTimeout(); election > 0 {
 		w.beat = max(min(election, 5*time.Second), d.calm.Timeouts.Election, 150*time.Millisecond)
@@ -53,18 +54,50 @@ func (d *draft) schedule(kinds []nemesis.Kind) string {
 			return "[" + w.crashes(crash) + "]"
 		}
 	}
-	// Each run leaves some kinds out, because faults hide the effects of others: swarm testing.
-	w.kinds = slices.DeleteFunc(slices.Clone(kinds), func(nemesis.Kind) bool { return w.chance(30) })
-	if len(w.kinds) == 0 {
-		w.kinds = kinds
-	}
+	w.swarm()
 	if !d.base.Flat && w.chance(6) {
-		return "[" + w.sequence() + ", " + w.sequence() + "]"
+		return "[" + w.sequenceOf(nemesis.StrainsLinks, nemesis.CutsLinks) + ", " +
+			w.sequenceOf(nemesis.StrainsNodes, nemesis.StopsNodes) + "]"
 	}
 	return "[" + w.sequence() + "]"
 }
 
+// swarm leaves some kinds out, because faults hide the effects of others. Faults after which a system
+// need not recover hide most. So only every fourth run has them, but then more often.
+func (w *writer) swarm() {
+	var usual, excusing []nemesis.Kind
+	for _, k := range w.all {
+		if excuses(k.Name) {
+			excusing = append(excusing, k)
+		} else {
+			usual = append(usual, k)
+		}
+	}
+	w.kinds = slices.DeleteFunc(slices.Clone(usual), func(nemesis.Kind) bool { return w.chance(30) })
+	if w.chance(25) {
+		w.kinds = slices.Concat(w.kinds, excusing, excusing, excusing)
+	}
+	if len(w.kinds) == 0 {
+		w.kinds = w.all
+	}
+	w.all = usual
+}
+
 func (w *writer) sequence() string { return w.inOrder(w.episodeSteps()) }
+
+// sequenceOf writes a sequence with some classes of faults. Two of one class at the same link or node
+// could not prove themselves.
+func (w *writer) sequenceOf(classes ...nemesis.Class) string {
+	kinds, all := w.kinds, w.all
+	defer func() { w.kinds, w.all = kinds, all }()
+	w.kinds, w.all = ofClasses(kinds, classes), ofClasses(all, classes)
+	return w.sequence()
+}
+
+func ofClasses(kinds []nemesis.Kind, classes []nemesis.Class) []nemesis.Kind {
+	other := func(k nemesis.Kind) bool { return !slices.Contains(classes, k.Form.Class) }
+	return slices.DeleteFunc(slices.Clone(kinds), other)
+}
 
 // episodeSteps writes episodes, with time between them in which the cluster recovers. Sometimes it
 // is the same episode again and again, because a race needs many attempts.
@@ -100,22 +133,22 @@ func (w *writer) crashes(kind string) string {
 	return w.inOrder(steps)
 }
 
-// recovery writes the steps that wait for a leader, and then let the clients work. If no write
-// succeeds any more, the run ends here: the next fault could restart the node that is stuck.
+// recovery writes the steps that let the clients work, and wait until all nodes are back. If one is
+// not, the run ends here: the next restart or election could repair it.
 func (w *writer) recovery(beats float64) string {
 	var steps []string
 	if w.leads {
 		steps = []string{fmt.Sprintf("{until: leader, within: %v}", w.patience())}
 	}
-	return strings.Join(slices.Concat(steps, []string{w.wait(beats)}, w.untilWritten()), ", ")
+	return strings.Join(slices.Concat(steps, []string{w.wait(beats)}, w.until("recovered")), ", ")
 }
 
-// untilWritten returns the step that waits for a write, if the clients would send one.
-func (w *writer) untilWritten() []string {
+// until returns the step that waits for a condition which needs a write, if the clients would send one.
+func (w *writer) until(condition string) []string {
 	if !w.writesEverywhere() {
 		return nil
 	}
-	return []string{fmt.Sprintf("{until: written, within: %v}", w.patience()+w.calm.Workload.Timeout)}
+	return []string{fmt.Sprintf("{until: %s, within: %v}", condition, w.patience()+w.calm.Workload.Timeout)}
 }
 
 // patience is how long a step waits for the system.
@@ -126,7 +159,7 @@ func (w *writer) patience() time.Duration {
 // inOrder writes a sequence. It begins when the system has served a write: that shows what it owes
 // later, and without a command for the leader the clients start before the first election.
 func (w *writer) inOrder(steps []string) string {
-	steps = append(w.untilWritten(), steps...)
+	steps = append(w.until("written"), steps...)
 	return fmt.Sprintf("{at: %v, sequence: [%s]}", w.beat, strings.Join(steps, ", "))
 }
 

@@ -33,8 +33,8 @@ type Base struct {
 type space struct {
 	base         Base
 	name         string
-	combinations int      // of the settings below vary
-	varied       []string // their paths
+	combinations []map[string]string // of the settings below vary
+	varied       []string            // their paths
 	open         []dimension
 	kinds        []nemesis.Kind     // what the system and the runtime support, without:
 	ofDisks      []nemesis.Kind     // those that need disks that can fail
@@ -75,8 +75,8 @@ func survey(b Base) (*space, error) {
 			"name their manifests in cluster.kubernetes.manifests instead", namespace)
 	}
 	s.name = strings.TrimSuffix(plain.Name, "-"+b.Variant) // parse adds it
-	s.combinations = len(plain.Combinations())
 	for _, c := range plain.Combinations() {
+		s.combinations = append(s.combinations, c.Choice)
 		s.varied = slices.AppendSeq(s.varied, maps.Keys(c.Choice))
 	}
 	given, err := s.given()

@@ -230,3 +230,49 @@ func TestSurvey_OneNode(t *testing.T) {
 		}
 	}
 }
+
+// A few groups meet nearly every pair of values, and no combination comes twice before all have come.
+func TestCombination(t *testing.T) {
+	s := surveyed(t, `
+name: store
+vary:
+  cluster.options.pre-vote: [true, false]
+  cluster.options.reads: [lease, read-index]
+  cluster.options.snapshot-entries: [2, 50, 1000]
+  workload.keys: [1, 2, 3]
+`)
+	for seed := range uint64(20) {
+		used, pairs := make(map[int]bool), make(map[[4]string]bool)
+		for group := range len(s.combinations) {
+			c := s.combination(seed, group)
+			used[c] = true
+			for a, x := range s.combinations[c] {
+				for b, y := range s.combinations[c] {
+					if a < b && group < 12 {
+						pairs[[4]string{a, x, b, y}] = true
+					}
+				}
+			}
+		}
+		if len(used) != 36 || len(pairs) < 35 {
+			t.Errorf("seed %d: %d of 36 combinations, and %d of 37 pairs in 12 groups", seed, len(used), len(pairs))
+		}
+	}
+}
+
+// Most runs must be able to blame a system that does not recover.
+func TestDraw_FewExcuses(t *testing.T) {
+	s, excused := surveyed(t, store), 0
+	for n := range 100 {
+		one, err := s.draw(1, n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if slices.ContainsFunc(faults(one), excuses) {
+			excused++
+		}
+	}
+	if excused == 0 || excused > 25 {
+		t.Errorf("%d of 100 runs have a fault after which a system need not recover", excused)
+	}
+}

@@ -82,9 +82,9 @@ func (w *writer) patientClients(least time.Duration) {
 }
 
 // writeOnce lets about so many operations a second go to keys that are written only once.
-func (w *writer) writeOnce(perSecond float64) {
-	if now := w.calm.Workload; now.WriteOnce == 0 && now.Rate > 0 {
-		w.try(fmt.Sprintf("workload.write-once=%.0f%%", min(max(100*perSecond/float64(now.Rate), 5), 80)))
+func (d *draft) writeOnce(perSecond float64) {
+	if now := d.calm.Workload; now.WriteOnce == 0 && now.Rate > 0 {
+		d.try(fmt.Sprintf("workload.write-once=%.0f%%", min(max(100*perSecond/float64(now.Rate), 5), 80)))
 	}
 }
 
@@ -231,7 +231,7 @@ func (w *writer) replicas() []string {
 
 // takeover returns the steps in which the others replace a leader that has failed, and write.
 func (w *writer) takeover() []string {
-	if until := w.untilWritten(); w.elects && until != nil {
+	if until := w.until("written"); w.elects && until != nil {
 		return until
 	}
 	return []string{w.wait(failover + 1)}

@@ -114,10 +114,13 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	}
 	_, missing, err := r.finalLooks(alive, process, func(ctx context.Context) ([]string, error) {
 		leader, err := r.Observer.Leader(ctx)
-		if err == nil && (r.Eventual || !r.Observer.Layout.Serves(leader)) {
+		if err != nil {
+			return nil, err
+		}
+		if r.Eventual || !r.Observer.Layout.Serves(leader) {
 			return r.serving(), nil
 		}
-		return []string{leader}, err
+		return []string{leader}, nil
 	})
 	if r.Kind.Drains { // the states of the nodes do not show what is lost
 		r.notLookedAt(missing)

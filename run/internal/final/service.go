@@ -2,6 +2,7 @@ package final
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -122,6 +123,20 @@ func (s *Service) Written() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.answered
+}
+
+// NotResumed describes a node that has not served since the last fault what all served before the
+// first one, or returns "". Clients that retry may have left a node for good, so they prove nothing.
+func (s *Service) NotResumed(readers, writers []string) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for d, nodes := range map[duty][]string{reads: readers, writes: writers} {
+		i := slices.IndexFunc(nodes, func(node string) bool { return s.of(d).last[node] < s.fault })
+		if i >= 0 && s.Direct && s.owedByEach(d, nodes) {
+			return fmt.Sprintf("%s has served no %s since the last fault", nodes[i], d)
+		}
+	}
+	return ""
 }
 
 // The following methods are for the end of a run. Clients and faults have stopped then.

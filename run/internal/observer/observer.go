@@ -442,15 +442,40 @@ func (o *Observer) Back(ctx context.Context, node string) error {
 	if !o.Polls(node) {
 		return o.Program.AwaitReady(ctx, o.Cluster, node, nil)
 	}
+	return o.back(ctx, node)
+}
+
+// NotBack is Back for all members that are polled, if they have one leader. It says what is missing,
+// which may also be a node that is astray, or returns "".
+func (o *Observer) NotBack(ctx context.Context) string {
+	nodes := slices.DeleteFunc(o.Present(), func(node string) bool { return !o.Polls(node) })
+	if len(nodes) == 0 || len(o.Layout.DataAt) > 1 {
+		return ""
+	}
+	if err := o.back(ctx, nodes...); err != nil {
+		return err.Error()
+	}
+	for _, node := range nodes {
+		if why := o.Astray(node); why != "" {
+			return node + ": " + why
+		}
+	}
+	return ""
+}
+
+func (o *Observer) back(ctx context.Context, nodes ...string) error {
 	began := time.Now() // older answers may come from before the restart
 	committed, known := uint64(0), false
-	return o.await(ctx, node+" to answer and to apply what is committed", func(seen map[string]sighting) bool {
-		s, answered := seen[node]
+	what := strings.Join(nodes, ", ") + " to answer and to apply what is committed"
+	return o.await(ctx, what, func(seen map[string]sighting) bool {
 		leader, led := seen[leaderOf(seen)]
 		if led = led && !leader.status.CommitUnknown; led && !known {
 			committed, known = leader.committed(), true
 		}
-		return answered && led && s.at.After(began) && s.status.Term == leader.status.Term && s.status.Applied >= committed
+		return led && !slices.ContainsFunc(nodes, func(node string) bool {
+			s := seen[node]
+			return !s.at.After(began) || s.status.Term != leader.status.Term || s.status.Applied < committed
+		})
 	})
 }
 

@@ -1,0 +1,244 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/nemesis"
+	"schism/workload"
+)
+
+// A shape writes an episode that leads to one kind of situation. It returns "" if the system or the
+// run lacks something.
+type shape func(e *episode) (steps string)
+
+// shapes are the episodes besides the nested ones, each with its percentage.
+var shapes = []struct {
+	percent int
+	write   shape
+}{
+	{18, (*episode).overstay},
+	{12, (*episode).succession},
+	{15, (*episode).comeback},
+	{4, (*episode).lateHeir},
+	{10, (*episode).blackout},
+	{5, (*episode).contest},
+	{10, (*episode).lateClients},
+}
+
+// episode writes one episode.
+func (w *writer) episode() string {
+	e, lot := w.newEpisode(w.selector()), w.random.IntN(100)
+	for _, s := range shapes {
+		if lot -= s.percent; lot >= 0 || w.base.Flat {
+			continue
+		}
+		if steps := s.write(e); steps != "" {
+			return steps
+		}
+		break
+	}
+	return e.nested()
+}
+
+// can reports whether a shape can have all these kinds of faults.
+func (e *episode) can(names ...string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool {
+		return !slices.ContainsFunc(e.all, func(k nemesis.Kind) bool { return k.Name == name })
+	})
+}
+
+// overstay replaces a leader that is slow to notice: its clock is behind, or its news are old. It may
+// serve reads while the next leader writes.
+func (e *episode) overstay() string {
+	var strains []nemesis.Kind
+	if e.can("delay") {
+		strains = append(strains, form("delay", fmt.Sprintf("{by: %v, links: rest->$nodes}", e.time(nearly))))
+	}
+	if e.can("clock") && e.drift >= leastDrift {
+		slow := form("clock", fmt.Sprintf("{at: $nodes, rate: %v}", 1-math.Floor(100*e.drift)/100))
+		strains = append(strains, slow, slow)
+	}
+	if e.has("wall-clock") {
+		back := form("wall-clock", "{at: $nodes, back: 20s}")
+		strains = append(strains, back, back, back) // few runs have it
+	}
+	if !e.elects || len(strains) == 0 || !e.can("partition", "one-way") {
+		return ""
+	}
+	e.victims = nemesis.Leader
+	strain, cut := pick(e.random, strains), "partition"
+	if strain.Name == "delay" {
+		if cut = "one-way"; e.can("transfer") && e.chance(50) {
+			e.mild = true
+			return during(e.fault(form("delay", "{by: $time, links: rest->$nodes}"), same),
+				"{"+e.fault(form("transfer", "$nodes"), nemesis.OneFollower)+"}")
+		}
+	}
+	outer := e.fault(strain, same)
+	return during(outer, during(e.fault(form(cut, isolations[cut]), same), e.untilReplaced(), e.wait(unnoticed)))
+}
+
+// succession writes a failure of the leader, and one of the next leader when that has acknowledged
+// a few writes. The two then have logs that disagree. Mostly they fail in the same way.
+func (e *episode) succession() string {
+	first, ok := e.deposing()
+	if !ok || !e.elects {
+		return ""
+	}
+	second := first
+	if other, ok := e.deposing(); ok && e.chance(40) {
+		second = other
+	}
+	outer := e.fault(first, nemesis.Leader)
+	name := e.name()
+	return during(outer, e.untilReplaced(), e.wait(pick(e.random, []float64{unnoticed / 2, unnoticed / 2, unnoticed})),
+		e.second(e.fault(second, nemesis.Leader), name))
+}
+
+func (e *episode) untilReplaced() string {
+	return fmt.Sprintf("{until: leader changed, within: %v}", e.patience())
+}
+
+// comeback takes a node out until it is behind: a follower, or the leader, whose log then has a wrong
+// end. A failure meets its return. Then it may have to lead, which shows what it holds.
+func (e *episode) comeback() string {
+	away, ok := e.deposing()
+	if !ok || len(e.calm.Nodes()) < fewestNodes {
+		return ""
+	}
+	var steps []string
+	if e.victims = e.follower(); e.elects && e.chance(50) {
+		e.victims, steps = nemesis.Leader, []string{e.untilReplaced()}
+	}
+	outer := e.fault(away, same)
+	name := e.name()
+	steps = append(steps, e.wait(pick(e.random, []float64{1, failover, 2 * failover})))
+	end, call := "{end: "+name+"}", e.callOfCatchUp()
+	switch other, _ := e.deposing(); {
+	case e.elects && e.chance(25): // it returns into an election
+		return during(outer, append(steps, e.second(e.fault(other, nemesis.Leader), name))...)
+	case call != "" && e.chance(70):
+		steps = append(steps, fmt.Sprintf("{until: {%s, at: nodes of %s, optional: true}, within: %v, end: %s}", call,
+			name, e.time(failover)+e.lessons.start.Round(time.Second), name), e.crash(same))
+	case e.can("kill"):
+		steps = append(steps, end, e.wait(pick(e.random, []float64{unnoticed / 4, unnoticed, 1, failover})),
+			e.crash(pick(e.random, []nemesis.Selector{same, same, nemesis.All})))
+	default:
+		steps = append(steps, end)
+	}
+	if e.chance(50) {
+		steps = append(steps, e.promote()...)
+	}
+	return during(outer, steps...)
+}
+
+// callOfCatchUp returns a call that a node may make while it catches up, or "" if the run has no
+// disks that show calls. Most systems complete a snapshot with a rename.
+func (e *episode) callOfCatchUp() string {
+	names := []string{"rename", "rename", "rename", "unlink", "truncate", "fsync"}
+	if known := e.lessons.moments.only(true); len(known) > 0 {
+		names = slices.DeleteFunc(names, func(name string) bool {
+			return !slices.ContainsFunc(known, func(m *moment) bool { return strings.HasPrefix(m.Call, name+" ") })
+		})
+	}
+	if !e.can("power-loss", "kill") {
+		return ""
+	}
+	return pick(e.random, []string{"before", "after", "after"}) + ": " + pick(e.random, names)
+}
+
+// crash writes a kill or a power loss after which the nodes start again at once.
+func (e *episode) crash(nodes nemesis.Selector) string {
+	kind := "kill"
+	if e.can("power-loss") && e.chance(50) {
+		kind = "power-loss"
+	}
+	return "{" + e.fault(form(kind, "$nodes"), nodes) + ", for: 10ms}"
+}
+
+// promote returns steps that make the victim the leader, or give it the chance.
+func (e *episode) promote() []string {
+	if !e.elects {
+		return nil
+	}
+	steps := append([]string{e.wait(unnoticed)}, e.until("recovered")...)
+	if e.can("transfer") {
+		return append(steps, "{"+e.fault(form("transfer", "$nodes"), same)+"}")
+	}
+	if kind, ok := e.deposing(); ok {
+		return append(steps, during(e.fault(kind, nemesis.Leader), e.untilReplaced()))
+	}
+	return nil
+}
+
+// lateHeir transfers the leadership to a follower that lags.
+func (e *episode) lateHeir() string {
+	if !e.elects || !e.can("delay", "transfer") {
+		return ""
+	}
+	e.victims, e.mild = nemesis.OneFollower, true
+	lag := e.fault(form("delay", "{by: $time, links: $($nodes<->rest|rest->$nodes)}"), same)
+	return during(lag, e.wait(unnoticed), "{"+e.fault(form("transfer", "$nodes"), same)+"}")
+}
+
+// blackout cuts the power while fsyncs are slow, so that much has yet to reach the disks. The leader
+// stays away until the others have gone on: it could repair what they have lost.
+func (e *episode) blackout() string {
+	if !e.can("slow-disk", "power-loss", "kill") {
+		return ""
+	}
+	slow, wait := form("slow-disk", "{at: $nodes, by: $time}"), e.wait(pick(e.random, []float64{1, failover}))
+	loss := form("power-loss", "$nodes")
+	if !e.elects || e.chance(30) {
+		e.victims = nemesis.All
+		return during(e.fault(slow, same), wait, "{"+e.fault(loss, nemesis.All)+", for: 10ms}")
+	}
+	e.victims = nemesis.Followers
+	outer := e.fault(slow, same)
+	end := "{end: " + e.name() + "}"
+	return during(outer, wait, during(e.fault(form("kill", "$nodes"), nemesis.Leader),
+		"{"+e.fault(loss, same)+", for: 10ms}", end, e.untilReplaced(), e.wait(unnoticed)))
+}
+
+// contest makes an election last: all messages are late, so candidates compete and answers belong
+// to earlier rounds. Voters restart meanwhile.
+func (e *episode) contest() string {
+	if !e.can("delay", "kill") || len(e.calm.Nodes()) < fewestNodes {
+		return ""
+	}
+	by := e.time(pick(e.random, []float64{unnoticed, 0.5, nearly, 1.5}))
+	outer := e.fault(form("delay", fmt.Sprintf("{by: %v, jitter: %v, links: all->all}", by, by/2)), same)
+	steps := []string{e.crash(pick(e.random, []nemesis.Selector{e.victims, nemesis.All}))}
+	for range 2 {
+		steps = append(steps, e.wait(0.5+e.random.Float64()), e.crash(nemesis.One))
+	}
+	return during(outer, append(steps, e.wait(1))...)
+}
+
+// lateClients holds up the answers or the requests at a node, until its clients have sent their
+// writes again elsewhere. Only clients that do so can show a write that takes effect twice.
+func (e *episode) lateClients() string {
+	load := e.calm.Workload
+	patience := cmp.Or(load.Attempt, load.Timeout/4)
+	if cmp.Or(load.Retry, workload.RetryNone) == workload.RetryNone || !e.can("cut", "kill") || patience > enoughTime {
+		return ""
+	}
+	if e.victims = nemesis.One; e.leads {
+		e.victims = nemesis.Leader
+	}
+	if e.chance(50) { // the writes take effect, and then the nodes must remember them
+		return during(e.fault(form("cut", "$nodes->clients"), same), e.wait(unnoticed),
+			e.crash(pick(e.random, []nemesis.Selector{same, nemesis.All})), e.wait(1))
+	}
+	outer, beats := e.fault(form("cut", "clients->$nodes"), same), float64(patience)/float64(e.beat)
+	if !e.elects || !e.can("transfer") { // they arrive after later ones, if nodes forward them
+		return during(outer, e.wait(beats+1))
+	}
+	return during(outer, e.wait(unnoticed), "{"+e.fault(form("transfer", "$nodes"), nemesis.OneFollower)+"}",
+		e.wait(beats+1), "{"+e.fault(form("transfer", "$nodes"), same)+"}")
+}

@@ -1,0 +1,62 @@
+package hunt
+
+import (
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"testing"
+
+	"schism/nemesis"
+)
+
+// drawnShapes returns what a shape writes with many seeds. Each must be a schedule that schism takes.
+func drawnShapes(t *testing.T, write shape, without []string, set ...string) (all []string) {
+	t.Helper()
+	s := surveyed(t, store, set...)
+	calm, err := s.parse(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	kinds := slices.DeleteFunc(slices.Concat(s.kinds, s.ofDisks), func(k nemesis.Kind) bool {
+		return slices.Contains(without, k.Name)
+	})
+	for seed := range uint64(30) {
+		d := &draft{space: s, random: rand.New(rand.NewPCG(1, seed)), calm: calm}
+		w := d.writer(kinds)
+		steps := write(w.newEpisode(w.selector()))
+		if steps == "" {
+			continue
+		}
+		one, err := d.with("[" + w.inOrder([]string{steps}) + "]")
+		if err != nil {
+			t.Fatalf("%v\n%s", err, steps)
+		}
+		if slices.ContainsFunc(faults(one), func(kind string) bool { return slices.Contains(without, kind) }) {
+			t.Errorf("without %v: %s", without, steps)
+		}
+		all = append(all, steps)
+	}
+	return all
+}
+
+func TestShapes(t *testing.T) {
+	set := []string{"cluster.options.clock-error=0.25", "workload.retry=same-identity", "workload.name=append"}
+	for want, write := range map[string]shape{
+		`^\{clock: \{at: leader, rate: 0.75.*partition: \[nodes of a1, rest\].*leader changed`: (*episode).overstay,
+		`one-follower.*after: rename, at: nodes of a1.*end: a1\}, \{\S+ nodes of a1`:           (*episode).comeback,
+		`^\{delay: .*one-follower.*transfer: nodes of a1`:                                      (*episode).lateHeir,
+		`^\{slow-disk: \{at: followers.*kill: leader.*power-loss: nodes of a1`:                 (*episode).blackout,
+		`^\{delay: .*all->all.*kill: one`:                                                      (*episode).contest,
+		`^\{cut: clients->leader.*transfer: one-follower.*transfer: nodes of a1`:               (*episode).lateClients,
+	} {
+		if all := drawnShapes(t, write, nil, set...); !slices.ContainsFunc(all, regexp.MustCompile(want).MatchString) {
+			t.Errorf("none matches %s:\n%q", want, all)
+		}
+		for _, without := range [][]string{{"kill", "clock"}, {"power-loss", "transfer", "one-way"}, {"delay", "cut"}} {
+			drawnShapes(t, write, without, set...)
+		}
+	}
+	if all := drawnShapes(t, (*episode).lateClients, nil); len(all) > 0 {
+		t.Errorf("clients that never retry get %q", all)
+	}
+}
