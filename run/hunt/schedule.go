@@ -63,7 +63,7 @@ func (d *draft) schedule(kinds []nemesis.Kind) string {
 }
 
 // swarm leaves some kinds out, because faults hide the effects of others. Faults after which a system
-// need not recover hide most. So only every fourth run has them, but then more often.
+// need not recover hide most. So only every third run has them, but then more often.
 func (w *writer) swarm() {
 	var usual, excusing []nemesis.Kind
 	for _, k := range w.all {
@@ -74,7 +74,7 @@ func (w *writer) swarm() {
 		}
 	}
 	w.kinds = slices.DeleteFunc(slices.Clone(usual), func(nemesis.Kind) bool { return w.chance(30) })
-	if w.chance(25) {
+	if w.chance(33) {
 		w.kinds = slices.Concat(w.kinds, excusing, excusing, excusing)
 	}
 	if len(w.kinds) == 0 {

@@ -181,8 +181,8 @@ func (e *episode) lateHeir() string {
 	if !e.elects || !e.can("delay", "transfer") {
 		return ""
 	}
-	e.victims, e.mild = nemesis.OneFollower, true
-	lag := e.fault(form("delay", "{by: $time, links: $($nodes<->rest|rest->$nodes)}"), same)
+	e.victims = nemesis.OneFollower
+	lag := e.fault(form("delay", fmt.Sprintf("{by: %v, links: rest->$nodes}", e.time(unnoticed/2))), same)
 	return during(lag, e.wait(unnoticed), "{"+e.fault(form("transfer", "$nodes"), same)+"}")
 }
 

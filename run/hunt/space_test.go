@@ -272,7 +272,29 @@ func TestDraw_FewExcuses(t *testing.T) {
 			excused++
 		}
 	}
-	if excused == 0 || excused > 25 {
+	if excused == 0 || excused > 33 {
 		t.Errorf("%d of 100 runs have a fault after which a system need not recover", excused)
+	}
+}
+
+// A value that has more settings than the others has its turns too.
+func TestCombination_Uneven(t *testing.T) {
+	s := surveyed(t, `
+name: store
+vary:
+  cluster.options.snapshot-entries: [2, 50, 1000]
+  cluster.options: [{reads: read-index}, {reads: lease}, {reads: lease, clock-error: 0.5}]
+  workload: [{retry: none}, {retry: same-identity, clients: 20, once: 10}]
+`)
+	for seed := range uint64(20) {
+		n := 0
+		for group := range 6 {
+			if s.combinations[s.combination(seed, group)]["cluster.options.clock-error"] != "" {
+				n++
+			}
+		}
+		if n != 2 {
+			t.Errorf("seed %d: %d of 6 groups have the third of three values", seed, n)
+		}
 	}
 }
