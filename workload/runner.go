@@ -56,9 +56,10 @@ type Runner struct {
 	// process number, which is higher by Clients.
 	FirstProcess history.Process
 
-	spares  spares
-	seats   []seat        // that Open has connected
-	written []chan string // for each watcher, the last written key, unless it has read that
+	spares      spares
+	seats       []seat        // that Open has connected
+	written     []chan string // for each watcher, the last written key, unless it has read that
+	lastWritten string
 
 	mu      sync.Mutex // guards Generator and random
 	random  *rand.Rand

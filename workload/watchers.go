@@ -35,12 +35,28 @@ func (r *Runner) nextWatch(ctx context.Context, i int, s seat) (op Op, ok bool) 
 	return op, ctx.Err() == nil
 }
 
-// noteWrite gives the watchers a key that the operation has written, in place of an older one. The
-// caller holds the lock.
+// noteWrite gives the watchers the key of the last acknowledged write, in place of an older one. They
+// also read it again when a write fails. So they meet a node in the moment in which it begins to
+// serve, after an election or a restart. The caller holds the lock.
 func (r *Runner) noteWrite(op Op, a Answer) {
-	if r.Watch == nil || a.Kind != history.OK || !history.Changes(op.F, op.Value) {
+	if r.Watch == nil || !history.Changes(op.F, op.Value) {
 		return
 	}
+	if a.Kind == history.OK {
+		r.lastWritten = writtenKey(op)
+	} else if r.lastWritten == "" {
+		return
+	}
+	for _, watcher := range r.written {
+		select {
+		case <-watcher:
+		default:
+		}
+		watcher <- r.lastWritten
+	}
+}
+
+func writtenKey(op Op) string {
 	key := op.Key
 	if op.F == history.Txn {
 		parts, _ := history.SplitTxn(op.Value) // the generator has joined them
@@ -50,11 +66,5 @@ func (r *Runner) noteWrite(op Op, a Answer) {
 			}
 		}
 	}
-	for _, watcher := range r.written {
-		select {
-		case <-watcher:
-		default:
-		}
-		watcher <- key
-	}
+	return key
 }

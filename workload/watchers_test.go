@@ -43,3 +43,34 @@ func TestWatchers(t *testing.T) {
 		}
 	})
 }
+
+// While writes fail, a watcher keeps reading the last one that succeeded.
+func TestWatchers_WhileWritesFail(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		rec, path := recorder(t)
+		system, began, last := &register{values: make(map[string]history.Value)}, time.Now(), ""
+		r := &Runner{Nodes: []string{"n1"}, Clients: 2, Rate: 10, Timeout: time.Minute, Recorder: rec,
+			Watch: readKey, Generator: NewRegister(Options{Keys: 50, Mix: map[string]int{history.Write: 1}})}
+		r.Dial = func(string) Client {
+			return clientFunc(func(_ context.Context, op Op) Answer {
+				if op.F != history.Read && time.Since(began) > time.Second {
+					return Answer{Kind: history.Fail, Error: "no leader"}
+				} else if op.F != history.Read {
+					last = op.Key
+				}
+				return system.apply(op)
+			})
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+		defer cancel()
+		var read []string
+		for _, op := range played(ctx, t, r, path).Operations {
+			if op.F == history.Read && op.CallTime > 1100*time.Millisecond {
+				read = append(read, op.Key)
+			}
+		}
+		if len(read) < 10 || !slices.Equal(slices.Compact(read), []string{last}) {
+			t.Errorf("the watcher read %v, want %s again and again", read, last)
+		}
+	})
+}

@@ -49,7 +49,7 @@ func (e *episode) nested() string {
 	w := e.writer
 	strain, strained := w.kind(nemesis.StrainsNodes, nemesis.StrainsLinks)
 	failure, fails := w.kind(nemesis.CutsLinks, nemesis.StopsNodes, nemesis.Maintains)
-	twice := 10 // the percentage of failures under a strain that have a second one
+	twice := 10                                      // the percentage of failures under a strain that have a second one
 	if strings.Contains(strain.Form.Text, "$rate") { // a node starts again with a clock that is right
 		failure, fails = w.kind(nemesis.CutsLinks)
 		twice = 0

@@ -26,6 +26,7 @@ var shapes = []struct {
 	{15, (*episode).comeback},
 	{4, (*episode).lateHeir},
 	{10, (*episode).blackout},
+	{5, (*episode).slowSuccessor},
 	{5, (*episode).contest},
 	{10, (*episode).lateClients},
 }
@@ -203,6 +204,17 @@ func (e *episode) blackout() string {
 	end := "{end: " + e.name() + "}"
 	return during(outer, wait, during(e.fault(form("kill", "$nodes"), nemesis.Leader),
 		"{"+e.fault(loss, same)+", for: 10ms}", end, e.untilReplaced(), e.wait(unnoticed)))
+}
+
+// slowSuccessor replaces the leader while fsyncs are slow. The next one then leads for a while before
+// it has committed anything.
+func (e *episode) slowSuccessor() string {
+	away, ok := e.deposing()
+	if !ok || !e.elects || !e.can("slow-disk") {
+		return ""
+	}
+	slow := form("slow-disk", fmt.Sprintf("{at: followers, by: %v}", e.time(unnoticed*2/3)))
+	return during(e.fault(slow, same), during(e.fault(away, nemesis.Leader), e.untilReplaced(), e.wait(1)))
 }
 
 // contest makes an election last: all messages are late, so candidates compete and answers belong

@@ -46,6 +46,7 @@ func TestShapes(t *testing.T) {
 		`one-follower.*after: rename, at: nodes of a1.*end: a1\}, \{\S+ nodes of a1`:           (*episode).comeback,
 		`^\{delay: .*one-follower.*transfer: nodes of a1`:                                      (*episode).lateHeir,
 		`^\{slow-disk: \{at: followers.*kill: leader.*power-loss: nodes of a1`:                 (*episode).blackout,
+		`^\{slow-disk: \{at: followers.*leader changed`:                                        (*episode).slowSuccessor,
 		`^\{delay: .*all->all.*kill: one`:                                                      (*episode).contest,
 		`^\{cut: clients->leader.*transfer: one-follower.*transfer: nodes of a1`:               (*episode).lateClients,
 	} {
