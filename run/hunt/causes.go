@@ -73,14 +73,24 @@ func (h *hunt) judged(n, earlier int, r *checker.Result) {
 	})
 }
 
-// whyVacuous returns the first reason. It often causes the others.
+// whyVacuous returns the first reason. It often causes the others. A count of faults comes last,
+// because another reason says why one did not strike.
 func whyVacuous(r *checker.Result) string {
-	for _, w := range r.Worth {
-		if !w.Holds {
-			return fmt.Sprintf("not met: %s (seen: %s)", w.What, w.Seen)
-		}
+	if w := firstUnmet(r); w != nil {
+		return fmt.Sprintf("not met: %s (seen: %s)", w.What, w.Seen)
 	}
 	return strings.Join(r.Why, "; ")
+}
+
+func firstUnmet(r *checker.Result) (first *checker.Worth) {
+	for i, w := range r.Worth {
+		if !w.Holds && !strings.HasSuffix(w.What, " of the scenario struck") {
+			return &r.Worth[i]
+		} else if !w.Holds && first == nil {
+			first = &r.Worth[i]
+		}
+	}
+	return first
 }
 
 func (h *hunt) noteBypass(n int, r *checker.Result) {

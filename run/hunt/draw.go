@@ -22,6 +22,7 @@ const groupSize = 4
 // lessons is what a hunt has learned from its runs. The zero value knows nothing.
 type lessons struct {
 	start   time.Duration // how long the cluster needs to start
+	slower  int           // how often to double the wait for a recovery
 	set     []string      // settings that replace those which the hunt chooses: "workload.keys=20"
 	without []string      // kinds of faults to leave out, unless no others are left
 	moments moments       // at which to strike, the most urgent first

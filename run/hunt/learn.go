@@ -21,6 +21,8 @@ type experience struct {
 	// Calm counts the runs since it last changed.
 	Ease int `json:"ease,omitempty"`
 	Calm int `json:"calm,omitempty"`
+	// Slower is how often a run was vacuous because the system needed longer to recover than it waited.
+	Slower int `json:"slower,omitempty"`
 	// Used counts the runs with each workload and each kind of fault. InVain counts those that were
 	// vacuous because of it.
 	Used   map[string]int `json:"used,omitempty"`
@@ -30,9 +32,10 @@ type experience struct {
 }
 
 const (
-	mostEase = 4
-	calmRuns = 30 // after which the hunt tries twice the load
-	seldom   = 16 // one of so many runs may still have what is mostly in vain
+	mostEase   = 4
+	mostSlower = 4
+	calmRuns   = 30 // after which the hunt tries twice the load
+	seldom     = 16 // one of so many runs may still have what is mostly in vain
 )
 
 // futile reports whether a workload or a kind of fault makes many of its runs vacuous.
@@ -48,6 +51,12 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 	}
 	for _, name := range union([]string{s.Workload.Name}, faults(s)) {
 		l.Used[name]++
+	}
+	impatient := func(w checker.Worth) bool {
+		return strings.HasPrefix(w.What, "until: recovered") && strings.Contains(w.Seen, "strike: not true within")
+	}
+	if r.Verdict == checker.Vacuous && slices.ContainsFunc(r.Worth, impatient) {
+		l.Slower = min(l.Slower+1, mostSlower)
 	}
 	starved, culprit := blame(s, r)
 	if culprit != "" {
@@ -70,11 +79,11 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 // blame reports whether a run is vacuous because a kind of operation never succeeded. culprit is
 // the workload if none did, or the fault that had no effect.
 func blame(s *scenario.Scenario, r *checker.Result) (starved bool, culprit string) {
-	i := slices.IndexFunc(r.Worth, func(w checker.Worth) bool { return !w.Holds })
-	if r.Verdict != checker.Vacuous || i < 0 {
+	unmet := firstUnmet(r)
+	if r.Verdict != checker.Vacuous || unmet == nil {
 		return false, ""
 	}
-	if what := r.Worth[i].What; !strings.HasSuffix(what, " succeeded") {
+	if what := unmet.What; !strings.HasSuffix(what, " succeeded") {
 		if kind, _, _ := strings.Cut(what, " "); slices.Contains(faults(s), strings.TrimSuffix(kind, ":")) {
 			return false, strings.TrimSuffix(kind, ":")
 		}
@@ -103,7 +112,7 @@ func (h *hunt) choose(n int) (*scenario.Scenario, error) {
 			futile = learned.seldomUsed()
 		}
 		l = lessons{start: learned.Startup, set: h.eased(learned.Ease), without: append(h.avoided(random), futile...)}
-		l.moments = learned.Moments.due()
+		l.moments, l.slower = learned.Moments.due(), learned.Slower
 	})
 	s, err := h.drawWith(l, h.state.Seed, n)
 	if err != nil || slices.Contains(futile, s.Workload.Name) && h.chooses("workload.name") {

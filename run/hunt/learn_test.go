@@ -122,3 +122,23 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 		}
 	})
 }
+
+// The wait for a recovery grows if the system came back only after it, and not if it never did.
+func TestHunt_SlowRecovery(t *testing.T) {
+	h := &hunt{space: fixed(t), o: options(t, 1), state: &State{Seed: 1}}
+	late := []checker.Worth{{What: "until: recovered, within 5s had its effect",
+		Seen: "it did not strike: not true within 5s"}}
+	var waits []time.Duration
+	for _, verdict := range []checker.Verdict{checker.Invalid, checker.Vacuous, checker.Valid} {
+		s, err := h.choose(1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		steps := s.Nemesis[0].Steps
+		waits = append(waits, steps[len(steps)-1].Within-s.Workload.Timeout)
+		h.learn(s, &checker.Result{Verdict: verdict, Worth: late})
+	}
+	if want := []time.Duration{4 * time.Second, 4 * time.Second, 8 * time.Second}; !slices.Equal(waits, want) {
+		t.Errorf("the runs wait %v, want %v", waits, want)
+	}
+}

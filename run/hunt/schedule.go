@@ -134,21 +134,34 @@ func (w *writer) crashes(kind string) string {
 }
 
 // recovery writes the steps that let the clients work, and wait until all nodes are back. If one is
-// not, the run ends here: the next restart or election could repair it.
+// not, the run ends here: the next restart or election could repair it, and so could the next snapshot.
 func (w *writer) recovery(beats float64) string {
 	var steps []string
 	if w.leads {
 		steps = []string{fmt.Sprintf("{until: leader, within: %v}", w.patience())}
 	}
-	return strings.Join(slices.Concat(steps, []string{w.wait(beats)}, w.until("recovered")), ", ")
+	return strings.Join(slices.Concat(steps, []string{w.wait(beats)}, w.untilRecovered()), ", ")
 }
 
-// until returns the step that waits for a condition which needs a write, if the clients would send one.
-func (w *writer) until(condition string) []string {
+// untilWritten returns the step that waits for a write, if the clients would send one.
+func (w *writer) untilWritten() []string {
 	if !w.writesEverywhere() {
 		return nil
 	}
-	return []string{fmt.Sprintf("{until: %s, within: %v}", condition, w.patience()+w.calm.Workload.Timeout)}
+	return []string{fmt.Sprintf("{until: written, within: %v}", w.patience()+w.calm.Workload.Timeout)}
+}
+
+// untilRecovered returns the steps that wait for a write, and then for the nodes that are not back. The
+// second wait is short, until the hunt learns that the system needs longer.
+func (w *writer) untilRecovered() []string {
+	if !w.writesEverywhere() {
+		return nil
+	}
+	within := (max(4*time.Second, 8*w.beat, 2*w.lessons.start) << w.lessons.slower).Round(time.Second)
+	if w.calm.Workload.LargestValue > 0 {
+		within = max(within, w.patience())
+	}
+	return append(w.untilWritten(), fmt.Sprintf("{until: recovered, within: %v}", within+w.calm.Workload.Timeout))
 }
 
 // patience is how long a step waits for the system.
@@ -159,7 +172,7 @@ func (w *writer) patience() time.Duration {
 // inOrder writes a sequence. It begins when the system has served a write: that shows what it owes
 // later, and without a command for the leader the clients start before the first election.
 func (w *writer) inOrder(steps []string) string {
-	steps = append(w.until("written"), steps...)
+	steps = append(w.untilWritten(), steps...)
 	return fmt.Sprintf("{at: %v, sequence: [%s]}", w.beat, strings.Join(steps, ", "))
 }
 

@@ -21,21 +21,37 @@ var shapes = []struct {
 	percent int
 	write   shape
 }{
-	{18, (*episode).overstay},
+	{16, (*episode).overstay},
 	{12, (*episode).succession},
 	{15, (*episode).comeback},
 	{4, (*episode).lateHeir},
 	{10, (*episode).blackout},
 	{5, (*episode).slowSuccessor},
-	{5, (*episode).contest},
+	{12, (*episode).diskErrors},
+	{8, (*episode).contest},
 	{10, (*episode).lateClients},
 }
 
-// episode writes one episode.
+// episode writes one episode. Some meet an idle system, which has no next write to repair a state, and
+// some a busy one, whose windows and queues are full.
 func (w *writer) episode() string {
-	e, lot := w.newEpisode(w.selector()), w.random.IntN(100)
+	e := w.newEpisode(w.selector())
+	steps := e.shaped()
+	needsClients := strings.Contains(steps, "load:") || strings.Contains(steps, "clients") ||
+		strings.Contains(steps, "until: written")
+	if needsClients || w.base.Flat || !e.can("load") || !w.chance(16) {
+		return steps
+	}
+	if now := w.calm.Workload.Rate; 0 < now && now <= 300 && len(w.lessons.set) == 0 && w.chance(50) {
+		return during(fmt.Sprintf("load: %.0f/s", 4*now), steps)
+	}
+	return during("load: 0/s", e.wait(unnoticed), steps)
+}
+
+func (e *episode) shaped() string {
+	lot := e.random.IntN(100)
 	for _, s := range shapes {
-		if lot -= s.percent; lot >= 0 || w.base.Flat {
+		if lot -= s.percent; lot >= 0 || e.base.Flat {
 			continue
 		}
 		if steps := s.write(e); steps != "" {
@@ -167,7 +183,7 @@ func (e *episode) promote() []string {
 	if !e.elects {
 		return nil
 	}
-	steps := append([]string{e.wait(unnoticed)}, e.until("recovered")...)
+	steps := append([]string{e.wait(unnoticed)}, e.untilRecovered()...)
 	if e.can("transfer") {
 		return append(steps, "{"+e.fault(form("transfer", "$nodes"), same)+"}")
 	}
@@ -206,6 +222,17 @@ func (e *episode) blackout() string {
 		"{"+e.fault(loss, same)+", for: 10ms}", end, e.untilReplaced(), e.wait(unnoticed)))
 }
 
+// diskErrors lets the disks of a majority fail while clients write. Nodes that ignore the errors
+// acknowledge what no disk has, and they restart when the fault ends.
+func (e *episode) diskErrors() string {
+	names := slices.DeleteFunc([]string{"broken-disk", "full-disk"}, func(name string) bool { return !e.has(name) })
+	if len(names) == 0 {
+		return ""
+	}
+	nodes := pick(e.random, []nemesis.Selector{nemesis.All, nemesis.All, nemesis.Majority})
+	return "{" + e.fault(form(pick(e.random, names), "$nodes"), nodes) + ", for: " + e.spend(1) + "}"
+}
+
 // slowSuccessor replaces the leader while fsyncs are slow. The next one then leads for a while before
 // it has committed anything.
 func (e *episode) slowSuccessor() string {
@@ -217,11 +244,15 @@ func (e *episode) slowSuccessor() string {
 	return during(e.fault(slow, same), during(e.fault(away, nemesis.Leader), e.untilReplaced(), e.wait(1)))
 }
 
-// contest makes an election last: all messages are late, so candidates compete and answers belong
-// to earlier rounds. Voters restart meanwhile.
+// contest makes elections last: messages are late, so candidates compete and answers belong to earlier
+// rounds. Sometimes only the answers to one node are late. Otherwise voters restart meanwhile.
 func (e *episode) contest() string {
 	if !e.can("delay", "kill") || len(e.calm.Nodes()) < fewestNodes {
 		return ""
+	}
+	if e.victims != nemesis.All && e.chance(50) {
+		late := form("delay", fmt.Sprintf("{by: %v, links: rest->$nodes}", e.time(1+1.5*e.random.Float64())))
+		return during(e.fault(late, same), e.wait(2*failover))
 	}
 	by := e.time(pick(e.random, []float64{unnoticed, 0.5, nearly, 1.5}))
 	outer := e.fault(form("delay", fmt.Sprintf("{by: %v, jitter: %v, links: all->all}", by, by/2)), same)

@@ -47,8 +47,9 @@ func TestShapes(t *testing.T) {
 		`^\{delay: .*one-follower.*transfer: nodes of a1`:                                      (*episode).lateHeir,
 		`^\{slow-disk: \{at: followers.*kill: leader.*power-loss: nodes of a1`:                 (*episode).blackout,
 		`^\{slow-disk: \{at: followers.*leader changed`:                                        (*episode).slowSuccessor,
-		`^\{delay: .*all->all.*kill: one`:                                                      (*episode).contest,
-		`^\{cut: clients->leader.*transfer: one-follower.*transfer: nodes of a1`:               (*episode).lateClients,
+		`^\{broken-disk: all`:             (*episode).diskErrors,
+		`^\{delay: .*all->all.*kill: one`: (*episode).contest,
+		`^\{cut: clients->leader.*transfer: one-follower.*transfer: nodes of a1`: (*episode).lateClients,
 	} {
 		if all := drawnShapes(t, write, nil, set...); !slices.ContainsFunc(all, regexp.MustCompile(want).MatchString) {
 			t.Errorf("none matches %s:\n%q", want, all)

@@ -231,7 +231,7 @@ func (w *writer) replicas() []string {
 
 // takeover returns the steps in which the others replace a leader that has failed, and write.
 func (w *writer) takeover() []string {
-	if until := w.until("written"); w.elects && until != nil {
+	if until := w.untilWritten(); w.elects && until != nil {
 		return until
 	}
 	return []string{w.wait(failover + 1)}
