@@ -35,9 +35,9 @@ func (r *Runner) nextWatch(ctx context.Context, i int, s seat) (op Op, ok bool) 
 	return op, ctx.Err() == nil
 }
 
-// noteWrite gives the watchers the key of the last acknowledged write, in place of an older one. They
-// also read it again when a write fails. So they meet a node in the moment in which it begins to
-// serve, after an election or a restart. The caller holds the lock.
+// noteWrite gives the watchers the key of the last acknowledged write, in place of an older one.
+// They also read it again when a write fails. So they meet a node in the moment in which it begins
+// to serve, after an election or a restart. The caller holds the lock.
 func (r *Runner) noteWrite(op Op, a Answer) {
 	if r.Watch == nil || !history.Changes(op.F, op.Value) {
 		return

@@ -11,8 +11,8 @@ import (
 	"schism/nemesis"
 )
 
-// An episode is a few faults that belong together, most of them at the same nodes. Independent faults
-// seldom meet at one node within one time-out.
+// An episode is a few faults that belong together, most of them at the same nodes. Independent
+// faults seldom meet at one node within one time-out.
 type episode struct {
 	*writer
 	victims  nemesis.Selector

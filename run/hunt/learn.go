@@ -21,7 +21,8 @@ type experience struct {
 	// Calm counts the runs since it last changed.
 	Ease int `json:"ease,omitempty"`
 	Calm int `json:"calm,omitempty"`
-	// Slower is how often a run was vacuous because the system needed longer to recover than it waited.
+	// Slower is how often a run was vacuous because the system needed longer to recover than it
+	// waited.
 	Slower int `json:"slower,omitempty"`
 	// Used counts the runs with each workload and each kind of fault. InVain counts those that were
 	// vacuous because of it.

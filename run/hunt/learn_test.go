@@ -135,7 +135,7 @@ func TestHunt_SlowRecovery(t *testing.T) {
 			t.Fatal(err)
 		}
 		steps := s.Nemesis[0].Steps
-		waits = append(waits, steps[len(steps)-1].Within-s.Workload.Timeout)
+		waits = append(waits, steps[len(steps)-1].For-s.Workload.Timeout)
 		h.learn(s, &checker.Result{Verdict: verdict, Worth: late})
 	}
 	if want := []time.Duration{4 * time.Second, 4 * time.Second, 8 * time.Second}; !slices.Equal(waits, want) {

@@ -62,8 +62,8 @@ func (d *draft) schedule(kinds []nemesis.Kind) string {
 	return "[" + w.sequence() + "]"
 }
 
-// swarm leaves some kinds out, because faults hide the effects of others. Faults after which a system
-// need not recover hide most. So only every third run has them, but then more often.
+// swarm leaves some kinds out, because faults hide the effects of others. Faults after which a
+// system need not recover hide most. So only every third run has them, but then more often.
 func (w *writer) swarm() {
 	var usual, excusing []nemesis.Kind
 	for _, k := range w.all {
@@ -85,8 +85,8 @@ func (w *writer) swarm() {
 
 func (w *writer) sequence() string { return w.inOrder(w.episodeSteps()) }
 
-// sequenceOf writes a sequence with some classes of faults. Two of one class at the same link or node
-// could not prove themselves.
+// sequenceOf writes a sequence with some classes of faults. Two of one class at the same link or
+// node could not prove themselves.
 func (w *writer) sequenceOf(classes ...nemesis.Class) string {
 	kinds, all := w.kinds, w.all
 	defer func() { w.kinds, w.all = kinds, all }()
@@ -134,7 +134,8 @@ func (w *writer) crashes(kind string) string {
 }
 
 // recovery writes the steps that let the clients work, and wait until all nodes are back. If one is
-// not, the run ends here: the next restart or election could repair it, and so could the next snapshot.
+// not, the run ends here: the next restart or election could repair it, and so could the next
+// snapshot.
 func (w *writer) recovery(beats float64) string {
 	var steps []string
 	if w.leads {
@@ -151,8 +152,8 @@ func (w *writer) untilWritten() []string {
 	return []string{fmt.Sprintf("{until: written, within: %v}", w.patience()+w.calm.Workload.Timeout)}
 }
 
-// untilRecovered returns the steps that wait for a write, and then for the nodes that are not back. The
-// second wait is short, until the hunt learns that the system needs longer.
+// untilRecovered returns the steps that wait for a write, and then for the nodes that are not back.
+// The second wait is short, until the hunt learns that the system needs longer.
 func (w *writer) untilRecovered() []string {
 	if !w.writesEverywhere() {
 		return nil

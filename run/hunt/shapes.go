@@ -32,8 +32,8 @@ var shapes = []struct {
 	{10, (*episode).lateClients},
 }
 
-// episode writes one episode. Some meet an idle system, which has no next write to repair a state, and
-// some a busy one, whose windows and queues are full.
+// episode writes one episode. Some meet an idle system, which has no next write to repair a state,
+// and some a busy one, whose windows and queues are full.
 func (w *writer) episode() string {
 	e := w.newEpisode(w.selector())
 	steps := e.shaped()
@@ -69,8 +69,8 @@ func (e *episode) can(names ...string) bool {
 	})
 }
 
-// overstay replaces a leader that is slow to notice: its clock is behind, or its news are old. It may
-// serve reads while the next leader writes.
+// overstay replaces a leader that is slow to notice: its clock is behind, or its news are old. It
+// may serve reads while the next leader writes.
 func (e *episode) overstay() string {
 	var strains []nemesis.Kind
 	if e.can("delay") {
@@ -121,8 +121,8 @@ func (e *episode) untilReplaced() string {
 	return fmt.Sprintf("{until: leader changed, within: %v}", e.patience())
 }
 
-// comeback takes a node out until it is behind: a follower, or the leader, whose log then has a wrong
-// end. A failure meets its return. Then it may have to lead, which shows what it holds.
+// comeback takes a node out until it is behind: a follower, or the leader, whose log then has a
+// wrong end. A failure meets its return. Then it may have to lead, which shows what it holds.
 func (e *episode) comeback() string {
 	away, ok := e.deposing()
 	if !ok || len(e.calm.Nodes()) < fewestNodes {
@@ -203,8 +203,8 @@ func (e *episode) lateHeir() string {
 	return during(lag, e.wait(unnoticed), "{"+e.fault(form("transfer", "$nodes"), same)+"}")
 }
 
-// blackout cuts the power while fsyncs are slow, so that much has yet to reach the disks. The leader
-// stays away until the others have gone on: it could repair what they have lost.
+// blackout cuts the power while fsyncs are slow, so that much has yet to reach the disks. The
+// leader stays away until the others have gone on: it could repair what they have lost.
 func (e *episode) blackout() string {
 	if !e.can("slow-disk", "power-loss", "kill") {
 		return ""
@@ -233,8 +233,8 @@ func (e *episode) diskErrors() string {
 	return "{" + e.fault(form(pick(e.random, names), "$nodes"), nodes) + ", for: " + e.spend(1) + "}"
 }
 
-// slowSuccessor replaces the leader while fsyncs are slow. The next one then leads for a while before
-// it has committed anything.
+// slowSuccessor replaces the leader while fsyncs are slow. The next one then leads for a while
+// before it has committed anything.
 func (e *episode) slowSuccessor() string {
 	away, ok := e.deposing()
 	if !ok || !e.elects || !e.can("slow-disk") {
@@ -244,8 +244,9 @@ func (e *episode) slowSuccessor() string {
 	return during(e.fault(slow, same), during(e.fault(away, nemesis.Leader), e.untilReplaced(), e.wait(1)))
 }
 
-// contest makes elections last: messages are late, so candidates compete and answers belong to earlier
-// rounds. Sometimes only the answers to one node are late. Otherwise voters restart meanwhile.
+// contest makes elections last: messages are late, so candidates compete and answers belong to
+// earlier rounds. Sometimes only the answers to one node are late. Otherwise voters restart
+// meanwhile.
 func (e *episode) contest() string {
 	if !e.can("delay", "kill") || len(e.calm.Nodes()) < fewestNodes {
 		return ""

@@ -9,7 +9,8 @@ import (
 	"schism/nemesis"
 )
 
-// drawnShapes returns what a shape writes with many seeds. Each must be a schedule that schism takes.
+// drawnShapes returns what a shape writes with many seeds. Each must be a schedule that schism
+// takes.
 func drawnShapes(t *testing.T, write shape, without []string, set ...string) (all []string) {
 	t.Helper()
 	s := surveyed(t, store, set...)

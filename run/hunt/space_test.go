@@ -61,7 +61,7 @@ func TestDraw_Clocks(t *testing.T) {
 	for tolerated, want := range map[string][]float64{"0.01": nil, "0.25": {0.75, 1.25}} {
 		s := surveyed(t, store, "cluster.options.clock-error="+tolerated)
 		var rates []float64
-		for n := range 30 {
+		for n := range 200 {
 			one, err := s.draw(1, n)
 			if err != nil {
 				t.Fatal(err)
@@ -72,7 +72,7 @@ func TestDraw_Clocks(t *testing.T) {
 				}
 			})
 		}
-		if slices.Sort(rates); !slices.Equal(slices.Compact(rates), want) {
+		if rates = slices.Compact(slices.Sorted(slices.Values(rates))); !slices.Equal(rates, want) {
 			t.Errorf("clock-error: %s has the rates %v, want %v", tolerated, rates, want)
 		}
 	}
@@ -231,7 +231,8 @@ func TestSurvey_OneNode(t *testing.T) {
 	}
 }
 
-// A few groups meet nearly every pair of values, and no combination comes twice before all have come.
+// A few groups meet nearly every pair of values, and no combination comes twice before all have
+// come.
 func TestCombination(t *testing.T) {
 	s := surveyed(t, `
 name: store

@@ -126,7 +126,8 @@ func (s *Service) Written() bool {
 }
 
 // NotResumed describes a node that has not served since the last fault what all served before the
-// first one, or returns "". Clients that retry may have left a node for good, so they prove nothing.
+// first one, or returns "". Clients that retry may have left a node for good, so they prove
+// nothing.
 func (s *Service) NotResumed(readers, writers []string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -445,8 +445,8 @@ func (o *Observer) Back(ctx context.Context, node string) error {
 	return o.back(ctx, node)
 }
 
-// NotBack is Back for all members that are polled, if they have one leader. It says what is missing,
-// which may also be a node that is astray, or returns "".
+// NotBack is Back for all members that are polled, if they have one leader. It says what is
+// missing, which may also be a node that is astray, or returns "".
 func (o *Observer) NotBack(ctx context.Context) string {
 	nodes := slices.DeleteFunc(o.Present(), func(node string) bool { return !o.Polls(node) })
 	if len(nodes) == 0 || len(o.Layout.DataAt) > 1 {
