@@ -120,8 +120,11 @@ func (w *writer) cause(m *moment) (census.Cause, nemesis.Class) {
 
 // may reports whether the run can have a kind of fault, and is not to leave it out.
 func (w *writer) may(name string) bool {
-	return w.has(strings.TrimPrefix(name, "torn-")) && !slices.Contains(w.base.Without, name) &&
-		!slices.Contains(w.lessons.without, name)
+	return w.has(strings.TrimPrefix(name, "torn-")) && !w.avoids(name)
+}
+
+func (w *writer) avoids(name string) bool {
+	return slices.Contains(w.base.Without, name) || slices.Contains(w.lessons.without, name)
 }
 
 func classOf(name string) nemesis.Class {

@@ -115,11 +115,12 @@ func (e *episode) second(fault, first string) string {
 // isolations are the forms of cuts after which no other node hears the victims.
 var isolations = map[string]string{"partition": "[$nodes, rest]", "one-way": "{from: $nodes, to: rest}"}
 
-// deposing chooses a failure after which the others need a new leader.
+// deposing chooses a failure after which the others need a new leader. One whose disk fails may
+// stay.
 func (e *episode) deposing() (kind nemesis.Kind, ok bool) {
 	var kinds []nemesis.Kind
 	for _, k := range e.kinds {
-		if text, isolates := isolations[k.Name]; isolates || k.Form.Class == nemesis.StopsNodes {
+		if text, isolates := isolations[k.Name]; isolates || k.Form.Class == nemesis.StopsNodes && !excuses(k.Name) {
 			k.Form.Text = cmp.Or(text, k.Form.Text)
 			kinds = append(kinds, k)
 		}

@@ -100,7 +100,8 @@ func ofClasses(kinds []nemesis.Kind, classes []nemesis.Class) []nemesis.Kind {
 }
 
 // episodeSteps writes episodes, with time between them in which the cluster recovers. Sometimes it
-// is the same episode again and again, because a race needs many attempts.
+// is the same episode again and again, because a race needs many attempts. What an episode has left
+// on a disk shows only at the next start, so some are followed by a crash.
 func (w *writer) episodeSteps() (steps []string) {
 	w.length = 0
 	again, seed := w.chance(10), w.random.Uint64()
@@ -109,6 +110,9 @@ func (w *writer) episodeSteps() (steps []string) {
 			w.random = rand.New(rand.NewPCG(seed, 0))
 		}
 		steps = append(steps, w.episode(), w.recovery(1))
+		if w.can("kill") && w.chance(20) {
+			steps = append(steps, w.newEpisode(nemesis.All).crash(same), w.recovery(1))
+		}
 	}
 	return steps
 }
@@ -128,6 +132,9 @@ func (w *writer) crashes(kind string) string {
 	var steps []string
 	for range crashRounds {
 		nodes := pick(w.random, []nemesis.Selector{nemesis.One, nemesis.One, nemesis.All})
+		if kind != "kill" {
+			kind = w.powerLoss()
+		}
 		steps = append(steps, "{"+kind+": "+string(nodes)+", for: 100ms}", w.recovery(min(3, 3/w.beat.Seconds())))
 	}
 	return w.inOrder(steps)

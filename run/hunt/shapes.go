@@ -21,9 +21,10 @@ var shapes = []struct {
 	percent int
 	write   shape
 }{
-	{16, (*episode).overstay},
-	{12, (*episode).succession},
-	{15, (*episode).comeback},
+	{19, (*episode).overstay},
+	{14, (*episode).succession},
+	{5, (*episode).rival},
+	{14, (*episode).comeback},
 	{4, (*episode).lateHeir},
 	{10, (*episode).blackout},
 	{5, (*episode).slowSuccessor},
@@ -38,7 +39,7 @@ func (w *writer) episode() string {
 	e := w.newEpisode(w.selector())
 	steps := e.shaped()
 	needsClients := strings.Contains(steps, "load:") || strings.Contains(steps, "clients") ||
-		strings.Contains(steps, "until: written")
+		strings.Contains(steps, "until: written") || strings.Contains(steps, "-disk:")
 	if needsClients || w.base.Flat || !e.can("load") || !w.chance(16) {
 		return steps
 	}
@@ -63,9 +64,9 @@ func (e *episode) shaped() string {
 }
 
 // can reports whether a shape can have all these kinds of faults.
-func (e *episode) can(names ...string) bool {
+func (w *writer) can(names ...string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool {
-		return !slices.ContainsFunc(e.all, func(k nemesis.Kind) bool { return k.Name == name })
+		return !slices.ContainsFunc(w.all, func(k nemesis.Kind) bool { return k.Name == name })
 	})
 }
 
@@ -100,24 +101,58 @@ func (e *episode) overstay() string {
 	return during(outer, during(e.fault(form(cut, isolations[cut]), same), e.untilReplaced(), e.wait(unnoticed)))
 }
 
-// succession writes a failure of the leader, and one of the next leader when that has acknowledged
-// a few writes. The two then have logs that disagree. Mostly they fail in the same way.
+// succession lets two to four leaders fail in a row, each after a few writes or none, and mostly in
+// the same way. Their logs then disagree. Late messages leave more of their work unfinished.
 func (e *episode) succession() string {
-	first, ok := e.deposing()
+	kind, ok := e.deposing()
 	if !ok || !e.elects {
 		return ""
 	}
-	second := first
-	if other, ok := e.deposing(); ok && e.chance(40) {
-		second = other
+	var fail func(more int, last string) string
+	fail = func(more int, last string) string {
+		var steps []string
+		if last != "" {
+			if steps = []string{"{end: " + last + "}"}; e.chance(40) {
+				kind, _ = e.deposing()
+			}
+		}
+		fault := e.fault(kind, nemesis.Leader)
+		if more == 0 {
+			return e.second(fault, last)
+		}
+		name := e.name()
+		if steps = append(steps, e.untilReplaced()); e.chance(75) {
+			steps = append(steps, e.wait(pick(e.random, []float64{unnoticed / 2, unnoticed / 2, unnoticed})))
+		}
+		return during(fault, append(steps, fail(more-1, name))...)
 	}
-	outer := e.fault(first, nemesis.Leader)
-	name := e.name()
-	return during(outer, e.untilReplaced(), e.wait(pick(e.random, []float64{unnoticed / 2, unnoticed / 2, unnoticed})),
-		e.second(e.fault(second, nemesis.Leader), name))
+	more := pick(e.random, []int{1, 1, 2, 3})
+	if len(e.calm.Limits.Service) > 0 { // several elections in a row may rightly exceed a limit
+		more = 1
+	}
+	if more > 1 && e.can("delay") && e.chance(50) {
+		late := e.fault(form("delay", fmt.Sprintf("{by: %v, links: all->all}", e.time(unnoticed/2))), same)
+		return during(late, fail(more, ""))
+	}
+	return fail(more, "")
+}
+
+// rival cuts only the link between the leader and one follower, which then asks the others for
+// votes. Sometimes one of them restarts, and the leader cannot remind it of its promise.
+func (e *episode) rival() string {
+	if !e.elects || !e.can("cut", "kill", "partition") {
+		return ""
+	}
+	cut := e.fault(form("cut", "leader<->$nodes"), nemesis.OneFollower)
+	if e.chance(40) {
+		return during(cut, e.wait(2*failover))
+	}
+	return during(cut, e.wait(1.5), during(e.fault(form("partition", isolations["partition"]), nemesis.Leader),
+		e.crash(nemesis.OneFollower), e.wait(1)))
 }
 
 func (e *episode) untilReplaced() string {
+	e.length += e.time(failover)
 	return fmt.Sprintf("{until: leader changed, within: %v}", e.patience())
 }
 
@@ -173,9 +208,19 @@ func (e *episode) callOfCatchUp() string {
 func (e *episode) crash(nodes nemesis.Selector) string {
 	kind := "kill"
 	if e.can("power-loss") && e.chance(50) {
-		kind = "power-loss"
+		kind = e.powerLoss()
 	}
+	e.length += e.beat
 	return "{" + e.fault(form(kind, "$nodes"), nodes) + ", for: 10ms}"
+}
+
+// powerLoss returns one of the two kinds of a power loss.
+func (w *writer) powerLoss() string {
+	const torn = "torn-power-loss"
+	if w.chance(40) && !w.avoids(torn) {
+		return torn
+	}
+	return "power-loss"
 }
 
 // promote returns steps that make the victim the leader, or give it the chance.
@@ -210,12 +255,12 @@ func (e *episode) blackout() string {
 		return ""
 	}
 	slow, wait := form("slow-disk", "{at: $nodes, by: $time}"), e.wait(pick(e.random, []float64{1, failover}))
-	loss := form("power-loss", "$nodes")
+	loss := form(e.powerLoss(), "$nodes")
 	if !e.elects || e.chance(30) {
 		e.victims = nemesis.All
 		return during(e.fault(slow, same), wait, "{"+e.fault(loss, nemesis.All)+", for: 10ms}")
 	}
-	e.victims = nemesis.Followers
+	e.victims, e.mild = nemesis.Followers, true // the leader must stay
 	outer := e.fault(slow, same)
 	end := "{end: " + e.name() + "}"
 	return during(outer, wait, during(e.fault(form("kill", "$nodes"), nemesis.Leader),

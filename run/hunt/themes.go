@@ -283,20 +283,25 @@ func (w *writer) eachLeads() []string {
 	}
 	w.choose("workload.rate", "150/s")
 	w.writeOnce(50)
-	steps, written := w.episodeSteps(), []string(nil)
-	if !w.leads && w.calm.Timeouts.Election > 0 { // nothing else shows a node that follows no more
+	var written []string
+	// An election that never ends, or a node that follows no more, shows when a write needs it.
+	if w.calm.Timeouts.Election > 0 || w.elects && w.can("transfer") {
 		written = w.demandWrite()
 		if len(kinds) > 1 && kinds[0] == "kill" { // a restart would repair that node
 			kinds = kinds[1:]
 		}
 	}
+	steps := w.episodeSteps()
 	kind, e := pick(w.random, kinds), w.newEpisode(same)
 	text := cmp.Or(isolations[kind], "$nodes")
 	size, ring := (len(nodes)-1)/2, slices.Concat(nodes, nodes)
 	minority := func(turn int) []string { return ring[turn*size%len(nodes):][:size] }
 	var down func(turn int) string
 	down = func(turn int) string {
-		inner := w.takeover()
+		inner := slices.Clone(written)
+		if inner == nil {
+			inner = w.takeover()
+		}
 		if turn > 0 {
 			read := readAll(minority(turn + 1)[0], max(w.time(2*failover), 3*time.Second)+w.lessons.start, "")
 			inner = slices.Concat([]string{"{end: " + e.name() + "}"}, written, []string{read, w.wait(1)})
