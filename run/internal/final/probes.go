@@ -182,11 +182,12 @@ func (p *prober) refusal(ctx context.Context, node string, d duty) (why string) 
 		}
 		a, took := p.do(client, node, op, d == reads && !p.last)
 		from.Done(op, a)
-		answered := took < slowProbe && !strings.HasPrefix(a.Error, history.NotSent)
+		sent := !strings.HasPrefix(a.Error, history.NotSent)
+		answered := sent && took < slowProbe
 		if answered {
 			p.answers++
 		}
-		if answered && took < promptly {
+		if sent && (took < promptly || p.alert(ctx, node)) {
 			p.prompt++
 		} else {
 			p.late++
@@ -200,6 +201,18 @@ func (p *prober) refusal(ctx context.Context, node string, d duty) (why string) 
 		}
 	}
 	return why
+}
+
+// alert reports whether a node gives its status promptly. An operation that hangs at such a node
+// waits for something else than the machine.
+func (p *prober) alert(ctx context.Context, node string) bool {
+	if !p.Observer.Polls(node) {
+		return false
+	}
+	brief, cancel := context.WithTimeout(ctx, promptly)
+	defer cancel()
+	_, err := p.Observer.System.Status(brief, p.node(node))
+	return err == nil
 }
 
 // operation returns a read or a write, and the generator that must hear of its answer.

@@ -23,6 +23,7 @@ type client struct{ to cluster.Node }
 func (client) Close() {}
 
 func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
+	hangs := false
 	err := ask(ctx, cl.to, func(c *Cluster, n *node) {
 		switch {
 		case n.refuses:
@@ -30,7 +31,7 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 		case c.has(leaderOnly) && c.leader != cl.to.Name:
 			a = workload.Answer{Kind: history.Fail, Error: "not the leader"}
 		case c.has(wedged) && c.term > 1 && op.F != history.Read:
-			a = workload.Answer{Kind: history.Fail, Error: "a transfer is in progress"}
+			a, hangs = workload.Answer{Kind: history.Fail, Error: "a transfer is in progress"}, c.has(writesHang)
 		case c.served(cl.to.Name):
 			a = c.execute(op)
 		case op.F == history.Read && c.has(staleReads):
@@ -39,6 +40,10 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 			a = workload.Answer{Kind: history.Fail, Error: "no leader"}
 		}
 	})
+	if hangs {
+		<-ctx.Done()
+		err = ctx.Err()
+	}
 	switch {
 	case errors.Is(err, errRefused):
 		return clients.NotSent(err.Error())

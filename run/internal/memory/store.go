@@ -21,6 +21,7 @@ const (
 	deposedLoads  = "deposed-loads"  // no defect: it applies nothing for loadTime
 	deposedSkips  = "deposed-skips"  // it skips the entries that it has missed
 	wedged        = "wedged"         // all leaders but the first refuse writes
+	writesHang    = "writes-hang"    // with wedged: they never answer them
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
 	noFailover    = "no-failover"    // no defect: only the first node can lead
 
@@ -31,7 +32,7 @@ const (
 )
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
-	deposedLoads, wedged, leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart}
+	deposedLoads, wedged, writesHang, leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart}
 
 const (
 	// Latency is how long a node takes to answer.
