@@ -127,16 +127,25 @@ func (h *hunt) cameBack(f *Finding, s *small, t tally) error {
 	return h.adopt(f, s, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
 }
 
-// count measures the smallest scenario anew. The runs that made it the smallest one were lucky.
+// count measures the smallest scenario anew. The runs that made it the smallest one were lucky. If
+// they were only lucky, the finding returns to its first scenario.
 func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
 	t, err := h.repeat(ctx, f, now.s, "how often its smallest scenario fails", func(t tally) int {
 		if t.found == 0 && t.runs >= lastCheck { // it is rare, but it has come back before
-			return 4*lastCheck - t.runs
+			return 3*lastCheck - t.runs
 		}
 		return lastCheck - t.runs
 	})
 	if err != nil {
 		return err
+	}
+	if t.found == 0 && !f.Unshrunk {
+		h.o.Say("%s has shrunk too far: none of %d runs finds it; it gets its first scenario back", f.Name, t.runs)
+		h.update(func() {
+			f.Unshrunk, f.Failed, f.Of = true, 0, 0
+			h.writeFirst(f)
+		})
+		return nil
 	}
 	h.o.Say("%s: %d of %d runs of %s find it", f.Name, t.found, t.runs, h.file(f))
 	return h.adopt(f, now, t, func() { f.Stage = controlling })

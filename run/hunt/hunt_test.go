@@ -198,6 +198,33 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 	})
 }
 
+// If the smallest scenario fails no more, the hunt hands back the first one.
+func TestHunt_ShrunkTooFar(t *testing.T) {
+	in := few(t)
+	synctest.Test(t, func(t *testing.T) {
+		state := &State{For: 10 * time.Hour, Seed: 1}
+		h := &hunt{space: in, o: options(t, 2)}
+		h.play = lasting(time.Second, buggy(func(s *scenario.Scenario, kind, _ string) (anomaly string) {
+			h.locked(func() { // a busy machine helps until the count begins
+				busy := len(state.Findings) == 0 || state.Findings[0].Stage < counting
+				if kind == "kill" && (busy || s.Workload.Keys > 1) {
+					anomaly = "lost-write"
+				}
+			})
+			return anomaly
+		}))
+		until(t, h, state, func(s State) bool { return len(s.Findings) > 0 && s.Findings[0].Examined })
+		f := state.Findings[0]
+		got, err := h.read(f)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !f.Unshrunk || f.Failed != lastCheck || got.s.Workload.Keys != 7 || f.Control == "" {
+			t.Errorf("the finding is %+v, with the scenario\n%s", f, got.text)
+		}
+	})
+}
+
 func checkSmallest(t *testing.T, dir string) {
 	text, err := os.ReadFile(dir + "/lost-write-1.yaml")
 	if err != nil {
