@@ -137,6 +137,34 @@ var (
 	readAll = workload.Op{F: history.Read, Key: "x", Model: history.ModelSet}
 )
 
+// behind describes the stream as a server does that has missed all later messages.
+type behind struct {
+	jetstream.JetStream
+	old jetstream.Stream
+}
+
+func (b behind) Stream(context.Context, string) (jetstream.Stream, error) { return b.old, nil }
+
+// A read does not trust the description of the stream, which need not come from its leader.
+func TestClient_OldDescription(t *testing.T) {
+	s := newServer(t)
+	s.setup(t)
+	c := s.dial()
+	defer c.Close()
+	if a := do(t, c, readAll, enough); a.Kind != history.OK {
+		t.Fatalf("the first read: %+v", a)
+	}
+	old, err := c.find(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.stream = behind{c.stream, old}
+	do(t, c, add, enough)
+	if a := do(t, c, readAll, enough); a.Kind != history.OK || string(a.Value) != "[1]" {
+		t.Errorf("the read after an add: %+v", a)
+	}
+}
+
 func TestClient_Operations(t *testing.T) {
 	s := newServer(t)
 	s.setup(t)

@@ -117,23 +117,27 @@ func (c *client) find(ctx context.Context) (jetstream.Stream, error) {
 // parallelReads limits how many messages a client requests at the same time.
 const parallelReads = 64
 
-// all reads all messages of a key in their order. The leader of the stream says where the stream
-// ends and answers for each message. A consumer would be something that can break by itself.
+// all reads all messages of a key in their order. The leader of the stream says where the key ends
+// and answers for each message. A consumer would be something that can break by itself.
 func (c *client) all(ctx context.Context, key string) (history.Value, error) {
 	s, err := c.find(ctx)
 	if s == nil {
 		return history.Nil, err
 	}
+	// While a stream has no leader, any of its servers describes it, even one that is far behind.
 	state := s.CachedInfo().State
-	if state.Msgs == 0 {
-		return history.Nil, nil
+	first, end := max(state.FirstSeq, 1), state.LastSeq
+	if last, err := s.GetLastMsgForSubject(ctx, subject(key)); err == nil {
+		end = max(end, last.Sequence)
+	} else if !errors.Is(err, jetstream.ErrMsgNotFound) {
+		return nil, err
 	}
-	values := make([]history.Value, state.LastSeq-state.FirstSeq+1)
+	values := make([]history.Value, max(end+1, first)-first)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelReads)
 	for i := range values {
 		group.Go(func() error {
-			m, err := s.GetMsg(ctx, state.FirstSeq+uint64(i))
+			m, err := s.GetMsg(ctx, first+uint64(i))
 			if errors.Is(err, jetstream.ErrMsgNotFound) || err == nil && m.Subject != subject(key) {
 				return nil
 			}
