@@ -304,6 +304,9 @@ func (w *writer) eachLeads() []string {
 		}
 		if turn > 0 {
 			read := readAll(minority(turn + 1)[0], max(w.time(2*failover), 3*time.Second)+w.lessons.start, "")
+			if w.can("load") { // else new keys may come faster than a slow system reads them
+				read = during("load: 0/s", read)
+			}
 			inner = slices.Concat([]string{"{end: " + e.name() + "}"}, written, []string{read, w.wait(1)})
 		}
 		fault := e.fault(form(kind, text), nemesis.Selector("["+strings.Join(minority(turn), ", ")+"]"))

@@ -95,6 +95,23 @@ func TestThemes_EachLeads(t *testing.T) {
 	}
 }
 
+// While a node reads all keys, clients add none. On a slow system each turn would take longer.
+func TestThemes_EachLeadsAtRest(t *testing.T) {
+	one, err := surveyed(t, store).draw(1, eachLeadsRun)
+	if err != nil {
+		t.Fatal(err)
+	}
+	resting := 0
+	one.Nemesis.Each(func(step *nemesis.Step) {
+		if step.Fault != nil && step.Fault.Kind() == "load" && step.Meanwhile[0].Ask != nil {
+			resting++
+		}
+	})
+	if resting != len(one.Nodes()) {
+		t.Errorf("%d reads of all keys have idle clients:\n%v", resting, one.Nemesis)
+	}
+}
+
 // The themes find what they are for, and every run sees a store that refuses writes for good.
 func TestThemes_Find(t *testing.T) {
 	for _, c := range []struct {
