@@ -139,6 +139,18 @@ func TestCondition(t *testing.T) {
 				"8s restart: n1: it did not strike: until leader == n1: the run ended before this became true: n4 led last",
 			},
 		},
+		"rounds in a row do not wait for the limit": {
+			"{at: 4s, times: 2, sequence: [{until: leader == n4, within: 1s}, {kill: n1, for: 1s}]}",
+			[]string{"4s kill n1", "5s kill n1"},
+		},
+		"rounds in a row are one sequence": {
+			"{at: 1s, times: 2, sequence: [{until: leader == n4, within: 1s}, {kill: leader, for: 1s}]}",
+			[]string{
+				"2s until: leader == n4, within 1s: it did not strike: not true within 1s: n2 led last",
+				"2s kill: leader: it did not strike: until leader == n4: not true within 1s: n2 led last",
+				"2s kill: leader: it did not strike: until leader == n4: not true within 1s: n2 led last",
+			},
+		},
 		"the next round is another try": {
 			"{at: 1s, every: 3s, times: 2, sequence: [{until: leader == n4, within: 1s}, {kill: leader, for: 1s}]}",
 			[]string{

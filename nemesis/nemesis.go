@@ -76,13 +76,20 @@ func (n *Nemesis) Run(ctx context.Context) error {
 func (n *Nemesis) Late() int64 { return n.late.Load() }
 
 // entry carries out the rounds of one entry. A round begins late if the previous one took too long.
+// Rounds without Every are like one long sequence.
 func (n *Nemesis) entry(ctx context.Context, began time.Time, rounds []Planned) error {
+	var unmet error
 	for _, p := range rounds {
-		sleep(ctx, p.At-clock.Since(ctx, began))
 		r := &round{n: n, entry: n.Schedule[p.Entry], place: p, around: make(map[string]*life)}
+		if p.Round == 0 || r.entry.Every > 0 {
+			sleep(ctx, p.At-clock.Since(ctx, began))
+		} else {
+			r.unmet = unmet
+		}
 		if err := r.play(ctx); err != nil {
 			return err
 		}
+		unmet = r.unmet
 	}
 	return nil
 }

@@ -40,7 +40,7 @@ func (s Schedule) Plan(seed uint64, length time.Duration) []Planned {
 	var plan []Planned
 	for i, e := range s {
 		for k := range e.rounds(length) {
-			at := plus(e.At, times(e.Every, k))
+			at := e.begin(k)
 			if e.Jitter > 0 {
 				at = plus(at, time.Duration(stream(seed, i, k, jitterStream).Int64N(int64(e.Jitter)+1)))
 			}

@@ -117,10 +117,11 @@ func TestPlan_Rounds(t *testing.T) {
 func TestPlan_Shortest(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"{at: 1s, for: 2s, kill: one}": 3 * time.Second,
-		"{at: 1s, for: 1s, kill: one}, {at: 2s, sequence: [{wait: 2s}, {restart: one}]}": 4 * time.Second,
-		"{at: 1s, every: 3s, times: 2, jitter: 1s, for: 1s, kill: one}":                  5 * time.Second,
-		"{at: 1s, kill: one, until: leader changed, within: 5s}":                         time.Second,
-		"{at: 1s, kill: one, meanwhile: [{until: leader, within: 5s}, {wait: 1s}]}":      2 * time.Second,
+		"{at: 1s, for: 1s, kill: one}, {at: 2s, sequence: [{wait: 2s}, {restart: one}]}":    4 * time.Second,
+		"{at: 1s, every: 3s, times: 2, jitter: 1s, for: 1s, kill: one}":                     5 * time.Second,
+		"{at: 1s, times: 3, sequence: [{kill: one, for: 1s}, {until: leader, within: 1s}]}": 4 * time.Second,
+		"{at: 1s, kill: one, until: leader changed, within: 5s}":                            time.Second,
+		"{at: 1s, kill: one, meanwhile: [{until: leader, within: 5s}, {wait: 1s}]}":         2 * time.Second,
 	} {
 		s, err := parse(t, "nemesis: ["+text+"]")
 		if err != nil {

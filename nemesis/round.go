@@ -34,7 +34,9 @@ func (r *round) play(ctx context.Context) error {
 	if r.n.Env.Board != nil {
 		r.mark = r.n.Env.Board.mark()
 	}
-	r.noteLeaders(ctx)
+	if r.unmet == nil {
+		r.noteLeaders(ctx)
+	}
 	err := r.list(ctx, r.entry.Steps, 0)
 	return errors.Join(err, r.background.Wait())
 }

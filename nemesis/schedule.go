@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -19,11 +20,11 @@ type Schedule []Entry
 // Entry is a single fault or a sequence of steps. It happens once, or repeatedly.
 type Entry struct {
 	At time.Duration // since the clients began
-	// Every is the time from the start of one round to the start of the next; 0: there is only one
-	// round.
+	// Every is the time from the start of one round to the start of the next; 0: each begins when the
+	// one before it is over.
 	Every  time.Duration
 	Jitter time.Duration // each round begins up to this much later; the seed decides how much
-	// Times is the number of rounds; 0: as many as are certain to end within the run.
+	// Times is the number of rounds; 0: one, or with Every as many as are certain to end in the run.
 	Times    int
 	Sequence bool // written as a sequence, even if it has only one step
 	Steps    []Step
@@ -72,7 +73,7 @@ func (s Schedule) StartsNodes(seed uint64, length, after time.Duration) bool {
 // conditions are true at once, and only explicit waits take time.
 func (s Schedule) Shortest(length time.Duration) (longest time.Duration) {
 	for _, e := range s {
-		begin := plus(e.At, times(e.Every, e.rounds(length)-1))
+		begin := plus(e.At, times(cmp.Or(e.Every, shortest(e.Steps)), e.rounds(length)-1))
 		longest = max(longest, plus(begin, shortest(e.Steps)))
 	}
 	return longest
@@ -102,25 +103,20 @@ func size(steps []Step) (n int) {
 	return n
 }
 
+// begin returns the latest time at which round k begins, without its jitter.
+func (e Entry) begin(k int) time.Duration { return plus(e.At, times(cmp.Or(e.Every, e.Length()), k)) }
+
 // end returns the latest time at which round k is over.
-func (e Entry) end(k int) time.Duration {
-	begin := e.At
-	if e.Every > 0 {
-		begin = plus(begin, times(e.Every, k))
-	}
-	return plus(plus(begin, e.Jitter), e.Length())
-}
+func (e Entry) end(k int) time.Duration { return plus(plus(e.begin(k), e.Jitter), e.Length()) }
 
 // rounds returns the number of rounds in a run of this length. It does not depend on the seed,
 // because a verdict relies on all of them.
 func (e Entry) rounds(length time.Duration) int {
 	first := e.end(0)
 	switch {
-	case e.Every == 0:
-		return 1
 	case e.Times > 0:
 		return e.Times
-	case first > length:
+	case e.Every == 0 || first > length:
 		return 1
 	}
 	return int((length-first)/e.Every) + 1
@@ -198,7 +194,8 @@ func (s Schedule) CheckIn(nodes []string, l history.Layout, length time.Duration
 		}
 		n, in := s[i].rounds(length), size(s[i].Steps)
 		if n > (maxSteps-steps)/in {
-			d.Errorf("increase every", []any{&s[i].Times, &s[i].Every, &s[i]}, "the schedule has more than %d steps", maxSteps)
+			d.Errorf("increase every, or reduce times", []any{&s[i].Times, &s[i].Every, &s[i]},
+				"the schedule has more than %d steps", maxSteps)
 			return
 		}
 		steps += n * in
@@ -293,6 +290,8 @@ func (e Entry) String() string {
 	text := fmt.Sprintf("at %v", e.At)
 	if e.Every > 0 {
 		text += fmt.Sprintf(" and every %v", e.Every)
+	} else if e.Times > 1 {
+		text += fmt.Sprintf(", %d times in a row:", e.Times)
 	}
 	return text + " " + strings.Join(words, ", then ")
 }

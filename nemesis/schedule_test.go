@@ -215,12 +215,13 @@ func TestDecode_Errors(t *testing.T) {
 			"need every",
 		"- {every: 2s, jitter: 1s, for: 2s, kill: n1}": "s.yaml:2:13: a round can take " +
 			"3s, but the next one starts after 2s",
+		"- {times: 4, sequence: [{kill: n1, for: 3s}]}": "round 4 of 4 would end 12s after the start",
 		"- {every: 3s, times: 4, for: 1s, kill: n1}": "s.yaml:2:24: round 4 of 4 would " +
 			"end 13s after the start, but the run lasts 10s",
 		"- {every: 20s, kill: n1}": "the fault would end 20s after " +
 			"the start, but the run lasts 10s",
 		"- {every: 1us, kill: n1}": "s.yaml:2:13: the schedule has " +
-			"more than 10000 steps (increase every)",
+			"more than 10000 steps (increase every, or reduce times)",
 		"- {every: 1s, times: 999999999999, kill: n1}": "the schedule has more than 10000 " +
 			"steps",
 		"- {at: 2540400h, for: 2540400h, kill: n1}": "would end 2562047h47m16.854775807s after the start",

@@ -53,14 +53,14 @@ func (e *Entry) repetition(d *strictyaml.Document) {
 	switch {
 	case d.Has(&e.Every) && e.Every == 0:
 		d.Errorf("write every: 5s", []any{&e.Every}, "every must be greater than 0")
-	case !d.Has(&e.Every):
+	case !d.Has(&e.Every) && (!e.Sequence || d.Has(&e.Jitter)):
 		for _, field := range []any{&e.Jitter, &e.Times} {
 			if d.Has(field) {
 				d.Errorf("add every: 5s", []any{field}, "jitter and times need every")
 			}
 		}
 	case d.Has(&e.Times) && e.Times < 1:
-		d.Errorf("leave it out to repeat the fault until the end of the run", []any{&e.Times},
+		d.Errorf("every without times repeats the fault until the end of the run", []any{&e.Times},
 			"times must be 1 or more, found %d", e.Times)
 	}
 	if d.Failures() == before && !d.Has(&e.At) {
