@@ -32,7 +32,7 @@ func (r *run) restore(ctx context.Context) {
 	for _, node := range r.watch.Present() {
 		nodes.Go(func() {
 			if err := r.restoreNode(healing, waiting, node); err != nil && ctx.Err() == nil {
-				r.reportLeftOn(node, "not every fault could be undone: "+err.Error())
+				r.reportLeftOn(node, "is in doubt, because not every fault could be undone: "+err.Error())
 			}
 		})
 	}

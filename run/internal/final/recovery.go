@@ -60,9 +60,12 @@ func (r *Reader) AwaitRecovery(ctx context.Context) error {
 	waiting.Next(ctx, fmt.Sprintf("the system to serve again, %v at most, longer on a busy machine",
 		limit.Round(time.Second)))
 	var waited, had time.Duration // had is the part of the wait that counts
+	var failures []failure
 	for {
 		now := clock.Since(ctx, r.began)
-		failures := p.round(ctx, suspects)
+		if next := p.round(ctx, suspects); ctx.Err() == nil || failures == nil { // else they say "canceled"
+			failures = next
+		}
 		if p.err != nil || len(failures) == 0 {
 			return p.err
 		}
