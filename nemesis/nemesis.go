@@ -96,23 +96,24 @@ func (n *Nemesis) entry(ctx context.Context, began time.Time, rounds []Planned) 
 
 // life is one fault from its start to its end.
 type life struct {
-	n      *Nemesis
-	kind   string
-	text   string
-	step   Step
-	place  string // position of a fault in the schedule
-	id     int
-	random *rand.Rand
-	known  knownLeaders
-	strike Strike
-	facts  history.Fault // the nodes that it strikes, and how
-	active time.Time     // when it was applied, on the clock of the run
-	await  func(ctx context.Context, c Condition, within time.Duration, known knownLeaders) (knownLeaders, error)
-	unmet  error // why its condition did not become true
-	over   bool  // a step inside has ended it
-	bypass bypass
-	moment *watch         // at which it strikes; nil: none
-	ending errgroup.Group // a step inside that ends it while it waits for a moment
+	n       *Nemesis
+	kind    string
+	text    string
+	step    Step
+	place   string // position of a fault in the schedule
+	id      int
+	random  *rand.Rand
+	known   knownLeaders
+	strike  Strike
+	facts   history.Fault // the nodes that it strikes, and how
+	active  time.Time     // when it was applied, on the clock of the run
+	await   func(ctx context.Context, c Condition, within time.Duration, known knownLeaders) (knownLeaders, error)
+	unmet   error // why its condition did not become true
+	over    bool  // a step inside has ended it
+	skipped bool  // an earlier step has failed, and has said why
+	bypass  bypass
+	moment  *watch         // at which it strikes; nil: none
+	ending  errgroup.Group // a step inside that ends it while it waits for a moment
 	// working is the work of a strike that is a worker.
 	working sync.WaitGroup
 	// meanwhile carries out the steps during which the fault lasts; nil: there are none.
@@ -203,6 +204,8 @@ func (l *life) missed(why error) error {
 	}
 	if errors.Is(why, errEnded) {
 		l.n.late.Add(1)
+	} else if l.skipped {
+		l.say("▌ %s %s either", l.text, how)
 	} else {
 		l.say("▌ %s %s: %v", l.text, how, why)
 	}

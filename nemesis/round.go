@@ -134,6 +134,7 @@ func (r *round) fault(ctx context.Context, step Step, number int, moment *watch)
 	}
 	var err error
 	if r.unmet != nil {
+		l.skipped = true
 		err = l.missed(r.unmet)
 	} else if err = l.run(ctx); err == nil {
 		err = r.conditionEnded(step, l.known, l.unmet)
