@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"sync"
@@ -118,7 +119,7 @@ func (t *Transport) receive(ctx context.Context, conn net.Conn) {
 	in := bufio.NewReaderSize(conn, 64<<10)
 	from, err := t.greet(conn, in)
 	if err != nil {
-		if ctx.Err() == nil {
+		if ctx.Err() == nil && !errors.Is(err, io.EOF) { // a health check only connects
 			t.cfg.Log.Warn("refused a connection on the peer port", "remote", conn.RemoteAddr(), "error", err)
 		}
 		return
