@@ -27,7 +27,7 @@ client:
     mismatch: .error == mismatch
   fail: 421
   follow: .leader
-workload: {clients: 6, rate: 200/s, duration: 10s}
+workload: {rate: 200/s, duration: 10s}
 nemesis:
   - {at: 2s, for: 3s, partition: [leader, rest]}
   - {at: 7s, for: 1s, kill: leader}

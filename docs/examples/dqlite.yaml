@@ -12,7 +12,7 @@ client:
   read: {http: "GET /{{.Key}}", absent: /no rows in result set/}
   write: {http: "PUT /{{.Key}}", body: "{{.Value}}", ok: done}
   fail: /database is locked/
-workload: {clients: 6, rate: 60/s, duration: 30s}
+workload: {rate: 60/s, duration: 30s}
 nemesis:
   - {at: 5s, for: 8s, partition: [n1, rest]}
   - {at: 20s, for: 1s, kill: all}

@@ -29,7 +29,7 @@ client:
       "success": [{"request_put": {"key": "{{base64 .Key}}", "value": "{{base64 .Value}}"}}]}
     ok: .succeeded == true
     mismatch: .succeeded == null
-workload: {clients: 6, rate: 100/s, duration: 15s}
+workload: {rate: 100/s, duration: 15s}
 nemesis:
   - {at: 2s, for: 4s, partition: [leader, rest]}
   - {at: 10s, for: 2s, kill: leader}
