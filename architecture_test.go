@@ -103,7 +103,7 @@ var imports = []struct {
 		"schism/history",
 	}},
 	{"schism/run/hunt", []string{
-		"schism/internal/logline", "schism/run/internal/census",
+		"schism/internal/logline", "schism/run/internal/census", "schism/run/internal/wait",
 		"schism/run", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/checker/report", "schism/cluster",
 		"schism/configs/strictyaml", "schism/history", "schism/nemesis", "schism/systems", "schism/workload",
 	}},

@@ -22,6 +22,9 @@ func (r *run) judgeLive(ctx context.Context, stop func()) (done <-chan struct{})
 		if r.o.StopOnAnomaly && ctx.Err() == nil {
 			r.halt("because of --stop-on-anomaly")
 			stop()
+		} else if a.Name == r.o.StopAt && ctx.Err() == nil {
+			r.halt("because it has found " + a.Name)
+			stop()
 		}
 	}
 	l := live.New(append(r.s.LiveChecks(), judge.Answers{}), found)

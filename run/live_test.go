@@ -54,6 +54,21 @@ func TestRun_StopOnAnomaly(t *testing.T) {
 	})
 }
 
+func TestRun_StopAt(t *testing.T) {
+	for anomaly, stops := range map[string]bool{checker.StaleRead: true, checker.DuplicateApply: false} {
+		virtually(t, anomaly, func(t *testing.T) {
+			s := cutLeader(t, "cluster.options.defects=[stale-reads]", "workload.duration=7s",
+				"nemesis=[{at: 1s, for: 5s, partition: [leader, rest]}]")
+			o := inMemory(t)
+			o.StopAt = anomaly
+			outcome, h := mustRun(t.Context(), t, s, o)
+			if outcome.Result.Verdict != checker.Invalid || (h.Halted != nil) != stops {
+				t.Errorf("the run is %v, and was halted by %v", outcome.Result.Verdict, h.Halted)
+			}
+		})
+	}
+}
+
 func TestAnnouncement(t *testing.T) {
 	a := checker.Anomaly{Name: checker.StaleRead, Key: "x", Message: "the whole story"}
 	for n, want := range map[int]string{1: a.Message, 3: a.Message,

@@ -46,6 +46,8 @@ type Options struct {
 	// StopOnAnomaly ends the run at the first certain anomaly: the clients and faults stop, and the
 	// run finishes as usual.
 	StopOnAnomaly bool
+	// StopAt does the same only for the anomaly with this name. Runs in Kubernetes go on.
+	StopAt string
 	// Start takes the place of the runtime's own Start, unless it is nil. So several runs can use one
 	// cluster in turn.
 	Start func(context.Context, cluster.Runtime, cluster.Spec) (cluster.Cluster, error)

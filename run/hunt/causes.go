@@ -15,10 +15,6 @@ import (
 	"schism/scenario"
 )
 
-// A hunt sees no causes, only what a run had and what it showed. So a finding explains an anomaly
-// if it causes that anomaly, and the run had everything that the finding needs. A second cause with
-// the same anomaly shows in a run that lacks one of these needs.
-
 // sighting is what a run of the search has found.
 type sighting struct {
 	Anomalies []string          `json:"anomalies"` // the worst first
@@ -30,6 +26,14 @@ type sighting struct {
 	// Fixed runs have given a finding its scenario, and stay with it. The others move when the hunt
 	// learns what the findings need.
 	Fixed bool `json:"fixed,omitempty"`
+}
+
+// size orders runs by how much there is to shrink. A hunt of an earlier version has no sightings.
+func (s *sighting) size() []int64 {
+	if s == nil {
+		return nil
+	}
+	return []int64{int64(len(ofFaults(s.Has)) + len(s.Anomalies) + min(len(s.Earlier), 1)), int64(s.Took)}
 }
 
 func (s *State) saw(n int, seen *sighting) {
@@ -138,7 +142,7 @@ func message(r *checker.Result, name string) string {
 
 func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	seen := &sighting{Anomalies: h.state.news(r), Messages: make(map[string]string),
-		After: h.spent + time.Since(h.began), Took: time.Duration(r.Stats.Seconds * float64(time.Second))}
+		After: h.spent + time.Since(h.began), Took: took(r)}
 	for _, name := range seen.Anomalies {
 		seen.Messages[name] = message(r, name)
 	}
@@ -149,32 +153,6 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 		seen.Has = h.traits(s)
 	}
 	return seen
-}
-
-// explains reports whether the finding may be the cause of an anomaly in a run with these traits.
-// As long as its needs are unknown, it may be the cause of all anomalies like its own.
-func (f *Finding) explains(anomaly string, has []string) bool {
-	switch {
-	case f.Stage > shrinkingFaults:
-		return slices.Contains(slices.Concat(f.Shows, f.Aliases), anomaly) && subset(f.Needs, has)
-	case f.Examined: // it did not come back
-		return anomaly == f.Anomalies[0]
-	}
-	return slices.Contains(f.Anomalies, anomaly)
-}
-
-func subset(part, all []string) bool {
-	return !slices.ContainsFunc(part, func(one string) bool { return !slices.Contains(all, one) })
-}
-
-// cause returns the finding that explains an anomaly, and that the hunt knows best; or nil.
-func (s *State) cause(anomaly string, has []string) (best *Finding) {
-	for _, f := range s.Findings {
-		if f.explains(anomaly, has) && (best == nil || f.Stage > best.Stage) {
-			best = f
-		}
-	}
-	return best
 }
 
 // looksPast reports whether a run of the search goes on after its first anomaly. That may be a
@@ -201,8 +179,9 @@ func (h *hunt) assign(n int) {
 		case f.Examined && f.Share == 0: // the scenario of this run may bring it back
 			h.startFrom(f, n)
 			return
-		case !slices.Contains(f.Runs, n):
-			f.Runs = append(f.Runs, n)
+		default:
+			f.Runs = union(f.Runs, []int{n})
+			f.add(name, seen.Messages[name])
 		}
 	}
 }
@@ -211,7 +190,7 @@ func (h *hunt) assign(n int) {
 func (h *hunt) startFrom(f *Finding, n int) {
 	seen := h.state.Seen[n]
 	seen.Fixed = true
-	f.Runs, f.Earlier, f.Examined, f.Of = slices.Insert(f.Runs, 0, n), seen.Earlier, false, 0
+	f.Runs, f.Earlier, f.Examined, f.Of = union([]int{n}, f.Runs), seen.Earlier, false, 0
 	f.Message = seen.Messages[f.Anomalies[0]]
 	for _, name := range seen.Anomalies {
 		f.add(name, seen.Messages[name])
@@ -249,7 +228,8 @@ func (h *hunt) reassign() {
 			continue
 		}
 		if known := s.cause(f.Anomalies[0], seen.Has); known != nil && known.Stage > shrinkingFaults {
-			h.merge(f, known)
+			seen.Fixed = false // its other anomalies may have other causes
+			h.forget(f, known)
 		}
 	}
 	for _, f := range s.Findings {
@@ -261,16 +241,43 @@ func (h *hunt) reassign() {
 			h.assign(n)
 		}
 	}
+	for _, f := range s.Findings {
+		if f.Share == 0 && !f.Examined {
+			h.simplify(f)
+		}
+	}
+}
+
+// simplify lets a finding start from the simplest of its runs. That saves most of the shrinking,
+// and such a run is less likely to have a second cause.
+func (h *hunt) simplify(f *Finding) {
+	seen, first := h.state.Seen, f.Runs[0]
+	best := first
+	for _, n := range f.Runs {
+		if s := seen[n]; s != nil && !s.Fixed && slices.Contains(s.Anomalies, f.Anomalies[0]) &&
+			slices.Compare(s.size(), seen[best].size()) < 0 && exists(h.runDir(n)) {
+			best = n
+		}
+	}
+	if best != first {
+		seen[first].Fixed, f.Anomalies, f.Others = false, f.Anomalies[:1:1], nil
+		h.startFrom(f, best)
+	}
 }
 
 // merge makes a finding a part of one with the same cause.
 func (h *hunt) merge(f, known *Finding) {
-	h.o.Say("%s has the same cause as %s", f.Name, known.Name)
-	known.Runs = union(known.Runs, f.Runs)
 	known.Aliases = union(union(known.Aliases, f.Anomalies[:1]), f.Aliases)
 	for _, name := range f.Anomalies {
 		known.add(name, cmp.Or(f.Others[name], f.Message))
 	}
+	h.forget(f, known)
+}
+
+// forget removes a finding, and gives its runs to the one that explains it.
+func (h *hunt) forget(f, known *Finding) {
+	h.o.Say("%s seems to have the same cause as %s", f.Name, known.Name)
+	known.Runs = union(known.Runs, f.Runs)
 	h.state.Findings = slices.DeleteFunc(h.state.Findings, func(other *Finding) bool { return other == f })
 	if err := errors.Join(os.RemoveAll(h.path(f.Name)), os.RemoveAll(h.file(f))); err != nil {
 		h.o.Say("! %v", err)
@@ -285,42 +292,4 @@ func union[T comparable](list, more []T) []T {
 		}
 	}
 	return list
-}
-
-// effects returns what a kind of fault does to a system. Most bugs that one kind shows are also
-// shown by the other kinds with its effects.
-func effects(kind string) []string {
-	switch kind {
-	case "one-way", "cut", "pause":
-		return []string{"partition"}
-	case "loss", "rate-limit":
-		return []string{"delay"}
-	case "restart", "rolling-restart":
-		return []string{"kill"}
-	case "add", "remove":
-		return []string{"replace"}
-	case "upgrade":
-		return []string{"kill", kind}
-	case "power-loss":
-		return []string{"kill", kind}
-	case "torn-power-loss":
-		return []string{"kill", "power-loss", kind}
-	case "full-disk", "broken-disk": // the nodes restart afterwards
-		return []string{"kill", "broken-disk"}
-	}
-	return []string{kind}
-}
-
-func faultTraits(s *small) (all []string) {
-	for _, kind := range faults(s.s) {
-		all = union(all, effects(kind))
-	}
-	return all
-}
-
-// traits returns what a cause may need of a scenario: the effects of its faults, and the paths of
-// the unusual settings that the hunt chose.
-func (h *hunt) traits(s *small) []string {
-	usual := func(path string) bool { return !mayCause(path) || !h.free(path) }
-	return append(faultTraits(s), slices.DeleteFunc(droppable(s.doc()), usual)...)
 }

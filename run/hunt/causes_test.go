@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -87,39 +86,41 @@ func TestHunt_SeveralCauses(t *testing.T) {
 	})
 }
 
-// A scenario of a known finding may show a new anomaly only because of the workload that it gets.
-func TestUnderOtherName(t *testing.T) {
-	const text = "name: s\nworkload: {%s, duration: 9s}\nnemesis: [{at: 1s, sequence: [{kill: one, for: 1s}]}]"
-	now, err := compact(fmt.Appendf(nil, text, "name: list-append, aborts: 10%"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, c := range map[string]struct {
-		shows  func(s *scenario.Scenario) bool
-		merged bool
+func TestExplains(t *testing.T) {
+	for _, c := range []struct {
+		known, needs, anomaly, has string
+		want                       bool
 	}{
-		"the same cause":    {func(s *scenario.Scenario) bool { return len(s.Nemesis) > 0 }, true},
-		"needs a setting":   {func(s *scenario.Scenario) bool { return len(s.Nemesis) > 0 && s.Workload.Aborts > 0 }, false},
-		"needs no fault":    {func(*scenario.Scenario) bool { return true }, false},
-		"needs other fault": {func(*scenario.Scenario) bool { return false }, false},
+		{"stale-read", "kill", "G-single", "kill delay", true},
+		{"stale-read", "kill", "G-single", "partition", false},
+		{"stale-read", "kill", "G-single", "", false},
+		{"stale-read", "kill", "lost-write", "kill", false},
+		{"G1a", "workload.aborts", "dirty-read", "partition workload.aborts", true},
+		{"G-single", "", "stale-read", "partition", false},
+		{"G1a", "workload.aborts", "dirty-read", "partition", false},
+		{"duplicate-apply", "partition workload.retry", "duplicate-apply", "kill workload.retry", true},
+		{"duplicate-apply", "partition workload.retry", "duplicate-apply", "partition", false},
+		{"stale-read", "partition cluster.options.reads", "stale-read", "kill cluster.options.reads", false},
 	} {
-		known := &Finding{Name: "known", Anomalies: []string{"stale-read"}, Stage: counting, Share: 1,
-			Needs: []string{"kill"}}
-		f := &Finding{Name: "new", Anomalies: []string{"G1a"}}
-		h := &hunt{space: &space{}, o: options(t, 2), state: &State{Findings: []*Finding{known, f}}}
-		h.play = func(_ context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
-			if s.Workload.Name != "list-append" || !c.shows(s) {
-				return &checker.Result{Verdict: checker.Valid}, nil
-			}
-			return &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "G1a"}}},
-				os.MkdirAll(dir, 0o755)
+		own := []string{c.known}
+		f := &Finding{Anomalies: own, Shows: own, Needs: strings.Fields(c.needs), Stage: counting}
+		if f.explains(c.anomaly, strings.Fields(c.has)) != c.want {
+			t.Errorf("not as expected: %+v", c)
 		}
-		if err := os.WriteFile(h.file(known), fmt.Appendf(nil, text, "name: register"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		if merged, err := h.underOtherName(t.Context(), f, now); err != nil || merged != c.merged {
-			t.Errorf("%s: merged is %v, with the error %v", name, merged, err)
-		}
+	}
+}
+
+// A power loss also shows what a kill shows. That does not make them one cause.
+func TestSameCause(t *testing.T) {
+	stale := []string{"stale-read"}
+	known := &Finding{Anomalies: stale, Shows: stale, Needs: []string{"kill"}, Stage: counting}
+	f := &Finding{Anomalies: []string{"lost-write"}, Shows: []string{"lost-write", "stale-read"}}
+	state := &State{Findings: []*Finding{known, f}}
+	if state.sameCause(f, effects("kill")) != known {
+		t.Error("two anomalies of one kill are two findings")
+	}
+	if state.sameCause(f, effects("power-loss")) != nil {
+		t.Error("a finding that needs a power loss is part of one that needs a kill")
 	}
 }
 
@@ -249,20 +250,5 @@ func TestNext_FaultsFirst(t *testing.T) {
 	}
 	if h.state.Findings = append(h.state.Findings, &Finding{Examined: true, Share: 1}); h.next() != fresh {
 		t.Error("a second finding is finished before the third one is begun")
-	}
-}
-
-func TestExtraRuns(t *testing.T) {
-	const width = 2
-	for name, c := range map[string]struct {
-		now  ticks
-		want int
-	}{
-		"idle": {ticks{100, 100}, mostPerWidth * width}, "busy": {ticks{0, 100}, 0},
-		"as wanted": {ticks{25, 100}, 1}, "unknown": {ticks{}, 0},
-	} {
-		if got := extraRuns(1, width, ticks{}, c.now); got != c.want {
-			t.Errorf("%s: %d extra runs, want %d", name, got, c.want)
-		}
 	}
 }

@@ -25,19 +25,23 @@ type change struct {
 // atOnce begins the words for several edits together.
 const atOnce = "at once: "
 
-// changes returns what could make a scenario smaller, apart from fewer faults: all at once, then
-// in halves. free says which settings may return to their usual values.
+// changes returns what could make a scenario smaller, apart from fewer faults and features: all at
+// once, then in halves. Edits that only save a line are not worth a run each. free says which
+// settings may return to their usual values.
 func changes(now *small, free func(path string) bool) iter.Seq[change] {
 	return apply(now, func(s *scenario.Scenario, doc *yaml.Node) (edits []edit) {
 		least, modest := smallerValues(s, doc)
-		all := slices.Concat(least, dropFields(doc, free), plainCuts(doc), earlierStart(doc), shorterTimes(doc),
-			requiredMoments(doc))
-		for _, some := range halves(all) {
+		options := dropFields(doc, func(path string) bool { return within(path, "cluster") && free(path) })
+		sizes := slices.Concat(least, plainCuts(doc), shorterTimes(doc), requiredMoments(doc))
+		lines := dropFields(doc, func(path string) bool { return !mayCause(path) && free(path) })
+		lines = append(lines, earlierStart(doc)...)
+		all := slices.Concat(options, sizes, lines)
+		for _, some := range slices.Concat([][]edit{all}, halves(options), halves(sizes), [][]edit{lines}) {
 			if len(some) > 0 {
 				edits = append(edits, together(some))
 			}
 		}
-		return append(edits, modest...)
+		return slices.Concat(edits, modest, oneRound(s, doc))
 	})
 }
 
@@ -226,6 +230,9 @@ func mayCause(path string) bool {
 	return strings.Contains(path, ".") && !slices.Contains(looks, strings.TrimPrefix(path, "workload."))
 }
 
+// isFeature reports whether a setting makes clients do something special, such as retries.
+func isFeature(path string) bool { return within(path, "workload") && mayCause(path) }
+
 // fieldAt returns the value at a path, or nil.
 func fieldAt(n *yaml.Node, path string) *yaml.Node {
 	for name := range strings.FieldsFuncSeq(path, func(c rune) bool { return c == '.' }) {
@@ -240,7 +247,12 @@ func fieldAt(n *yaml.Node, path string) *yaml.Node {
 func dropFields(doc *yaml.Node, free func(path string) bool) (edits []edit) {
 	for _, path := range droppable(doc) {
 		if i := strings.LastIndexByte(path, '.') + 1; free(path) {
-			edits = append(edits, edit{"without " + path, func() { drop(fieldAt(doc, path[:i]), path[i:]) }})
+			edits = append(edits, edit{"without " + path, func() {
+				if drop(fieldAt(doc, path[:i]), path[i:]); path == "workload.retry" { // these need it
+					drop(field(doc, "workload"), "once")
+					drop(field(doc, "workload"), "attempt")
+				}
+			}})
 		}
 	}
 	return edits

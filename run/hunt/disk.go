@@ -24,11 +24,8 @@ func (h *hunt) tidy() error {
 		found[n] = false
 	}
 	for _, f := range h.state.Findings {
-		for _, n := range f.Earlier {
-			found[n] = false
-		}
-		for i, n := range f.Runs {
-			found[n] = i == 0
+		for _, n := range slices.Concat(f.Earlier, f.Runs) {
+			found[n] = found[n] || n == f.Runs[0] // a run may belong to several findings
 		}
 	}
 	numbers, err := h.kept()

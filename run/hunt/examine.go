@@ -20,9 +20,9 @@ import (
 const turn = 5 * time.Minute
 
 // next returns the finding whose examination is most urgent, or nil if all are examined. The hunt
-// begins with one whose runs are short, and stays with it for a whole turn, so that the user soon
+// begins with one whose run is simple, and stays with it for a whole turn, so that the user soon
 // has a finished one. Then it looks for the faults of each of the others, for up to half a turn:
-// that shows which have the same cause. A finding that has failed to come back before comes last.
+// that shows which have the same cause. Rare findings take many times as long, so they come last.
 func (h *hunt) next() *Finding {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -34,17 +34,14 @@ func (h *hunt) next() *Finding {
 		return f.Examined && f.Share > 0 || f.Spent >= turn
 	})
 	rank := func(f *Finding) []int64 {
-		var again, later, took int64
+		var later int64
 		if !first && (f.Stage > shrinkingFaults || f.Spent >= turn/2) {
 			later = 1
 		}
-		if f.Share == 0 && slices.ContainsFunc(f.Runs, func(n int) bool { return n < f.Runs[0] && h.fixed(n) }) {
-			again = 1
+		if f.Rare {
+			later += 2
 		}
-		if seen := h.state.Seen[f.Runs[0]]; seen != nil {
-			took = int64(seen.Took)
-		}
-		return []int64{again, later, int64(f.Spent / turn), -int64(f.Spent), took}
+		return append([]int64{int64(f.Spent / turn), later, -int64(f.Spent)}, h.state.Seen[f.Runs[0]].size()...)
 	}
 	return slices.MinFunc(open, func(a, b *Finding) int { return slices.Compare(rank(a), rank(b)) })
 }
@@ -87,9 +84,6 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 		h.update(func() { f.Examined = true })
 		return nil
 	case f.Share == 0:
-		if known, err := h.underOtherName(ctx, f, now); err != nil || known {
-			return err
-		}
 		return h.comeBack(ctx, f, now)
 	case f.Stage < counting:
 		return h.shrink(ctx, f, now)
@@ -99,42 +93,9 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 	return h.control(ctx, f, now)
 }
 
-// comeBack repeats the first scenario of a finding, to see how often the anomaly comes back. It
-// tries the last episode alone first: that is often enough, and its runs are short.
-func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
-	for c := range apply(now, onlyLast) {
-		h.locked(func() { h.fit(c.s) })
-		t, err := h.repeat(ctx, f, c.s, c.What, func(t tally) int { return t.missing(confirm, confirm+1) })
-		if err != nil {
-			return err
-		}
-		if t.found >= confirm {
-			if now, err = brief(c.s); err != nil {
-				return err
-			}
-			return h.cameBack(f, now, t)
-		}
-	}
-	t, err := h.repeat(ctx, f, now.s, "whether it comes back", func(t tally) int {
-		return min(confirm-t.found, lastCheck-t.runs)
-	})
-	if err != nil {
-		return err
-	}
-	return h.cameBack(f, now, t)
-}
-
-func (h *hunt) cameBack(f *Finding, s *small, t tally) error {
-	if t.found == 0 {
-		h.o.Say("%s does not come back: %d more runs of its scenario did not find it", f.Name, t.runs)
-	} else {
-		h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
-	}
-	return h.adopt(f, s, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
-}
-
 // count measures the smallest scenario anew. The runs that made it the smallest one were lucky. If
-// they were only lucky, the finding returns to its first scenario.
+// they were only lucky, the finding returns to its first scenario. If the anomaly has become
+// rare, the scenario gets more rounds, and is counted again.
 func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
 	t, err := h.repeat(ctx, f, now.s, "how often its smallest scenario fails", func(t tally) int {
 		if t.found == 0 && t.runs >= lastCheck { // it is rare, but it has come back before
@@ -154,7 +115,18 @@ func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
 		return nil
 	}
 	h.o.Say("%s: %d of %d runs of %s find it", f.Name, t.found, t.runs, h.file(f))
-	return h.adopt(f, now, t, func() { f.Stage = controlling })
+	if err := h.adopt(f, now, t, func() { f.Stage = controlling }); err != nil || 2*t.found > t.runs {
+		return err
+	}
+	for c := range apply(now, inRounds(t)) {
+		longer, t, err := h.sample(ctx, f, c, mostly)
+		if err != nil || t.found < confirm {
+			return err
+		}
+		h.o.Say("%s comes back more often with %s", f.Name, c.What)
+		return h.adopt(f, longer, t, func() { f.Stage = counting })
+	}
+	return nil
 }
 
 // adopt makes a scenario that of a finding, with the count and the report of its own runs.

@@ -30,7 +30,7 @@ type Options struct {
 	Run     run.Options
 	Jobs    int   // runs at the same time
 	MaxDisk int64 // bytes
-	// UseIdle lets more repetitions run than Jobs allows, while processors of this machine are idle.
+	// UseIdle lets more scenarios run than Jobs allows, while processors of this machine are idle.
 	UseIdle bool
 	// StopOnAnomaly ends the hunt at the first anomaly, before it examines that.
 	StopOnAnomaly bool
@@ -56,6 +56,7 @@ type hunt struct {
 	*space
 	o     Options
 	play  player
+	room  func() float64 // the idle share of the machine
 	began time.Time
 	spent time.Duration // before this start
 
@@ -63,6 +64,7 @@ type hunt struct {
 	examiner  atomic.Bool         // a worker examines findings, or waits for the jobs to do so
 	examining atomic.Bool         // it has these jobs
 	extra     int                 // repetitions that it runs beyond them
+	wanted    string              // the anomaly at which they end; empty: none
 	ahead     atomic.Int64        // how much longer the hunt has searched than examined, as a time.Duration
 	playing   sync.Map            // when each run that goes on began, by its directory
 
@@ -88,7 +90,7 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 	if err != nil {
 		return err
 	}
-	h := &hunt{space: s, o: o}
+	h := &hunt{space: s, o: o, room: room()}
 	h.play = h.playWhole
 	return h.run(ctx, state)
 }
@@ -101,6 +103,8 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
 		h.locked(func() { o.StopOnAnomaly = !h.state.looksPast(s) })
+	} else {
+		o.StopAt = h.wanted
 	}
 	outcome, err := run.Run(ctx, s, o)
 	if err != nil {
@@ -126,11 +130,15 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 	ctx, stop := context.WithTimeout(ctx, state.For-state.Spent)
 	defer stop()
 	defer h.update(func() {})
+	h.sayFixed()
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.Go(func() error {
 		h.sayProgress(ctx)
 		return nil
 	})
+	if h.o.UseIdle {
+		workers.Go(func() error { return h.fill(ctx, stop) })
+	}
 	for range h.o.Jobs {
 		workers.Go(func() error {
 			defer stop()

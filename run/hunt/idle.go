@@ -1,15 +1,23 @@
 package hunt
 
 import (
+	"context"
+	"fmt"
 	"math"
 	"os"
 	"runtime"
 	"strconv"
 	"strings"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"schism/run/internal/wait"
 )
 
-// A small scenario mostly waits, so a machine carries more of its runs than of those of the search.
-// Nothing says beforehand how many. So the hunt adds repetitions while processors are idle.
+// A slow system or a small scenario mostly waits, so a machine carries more of these runs. Nothing
+// says beforehand how many. So the hunt adds runs while processors are idle.
 
 const (
 	wantedIdle   = 0.25 // share of the processors' time; with less, clients miss short anomalies
@@ -33,12 +41,52 @@ func readTicks() (t ticks) {
 	return t
 }
 
+// idleSince returns the share of the processors' time that was idle.
+func (t ticks) idleSince(from ticks) float64 { return (t.idle - from.idle) / max(1, t.all-from.all) }
+
 // extraRuns returns how many repetitions to run beyond width, after so many extra ones have run
 // between two readings.
 func extraRuns(extra, width int, from, to ticks) int {
-	if to.all <= from.all {
-		return 0
-	}
-	spare := (to.idle-from.idle)/(to.all-from.all) - wantedIdle
+	spare := to.idleSince(from) - wantedIdle
 	return min(max(extra+int(math.Round(spare*runsPerCore*float64(runtime.NumCPU()))), 0), mostPerWidth*width)
+}
+
+// room returns a function that says which share of the processors was idle since its last call.
+// That is 0 if half of the memory is in use.
+func room() func() float64 {
+	last := readTicks()
+	return func() float64 {
+		from := last
+		last = readTicks()
+		var total, free, available int64
+		text, _ := os.ReadFile("/proc/meminfo")
+		_, err := fmt.Sscanf(string(text), "MemTotal: %d kB\nMemFree: %d kB\nMemAvailable: %d", &total, &free, &available)
+		if err != nil || 2*available < total {
+			return 0
+		}
+		return last.idleSince(from)
+	}
+}
+
+// fill adds a job to the search whenever the machine has room for it, up to twice the usual number.
+// Such a job ends after its run if the machine has become busy, or if a finding waits.
+func (h *hunt) fill(ctx context.Context, stop func()) error {
+	const every, enoughIdle = 4 * time.Second, wantedIdle + 0.15
+	var busy atomic.Bool
+	var jobs errgroup.Group
+	jobs.SetLimit(h.o.Jobs)
+	for wait.For(ctx, every) {
+		idle := h.room()
+		if busy.Store(idle < wantedIdle); idle < enoughIdle || h.next() != nil {
+			continue
+		}
+		jobs.TryGo(func() error {
+			err := h.runGroup(ctx, func() bool { return busy.Load() || h.next() != nil })
+			if err != nil || h.o.StopOnAnomaly && h.next() != nil {
+				stop()
+			}
+			return err
+		})
+	}
+	return jobs.Wait()
 }

@@ -137,7 +137,7 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 	}
 	for _, i := range random.Perm(len(h.state.Findings)) {
 		f := h.state.Findings[i]
-		needs := slices.DeleteFunc(slices.Clone(f.Needs), mayCause) // settings vary anyway
+		needs := ofFaults(f.Needs) // settings vary anyway
 		if len(needs) == 0 || random.Float64() >= min(2.0/3, 4*float64(len(f.Runs))/float64(runs)) {
 			continue
 		}

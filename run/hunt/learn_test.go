@@ -91,6 +91,7 @@ func (c sluggish) StartNode(ctx context.Context, node string) error {
 func TestHunt_SlowStart(t *testing.T) {
 	const text = `
 name: slow
+seed: 1 # with some others, so few operations are all reads
 cluster: {runtime: process, system: memory, nodes: 3}
 workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write: 1}, duration: 2m, stop: after-faults}
 `

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/history"
 )
 
@@ -48,4 +49,15 @@ func (h *hunt) slowest() (lines []string) {
 		}
 	}
 	return lines
+}
+
+// sayFixed warns of a scenario that allows only few clients. When a leader fails, all of them wait
+// for it, and none meets the next one.
+func (h *hunt) sayFixed() {
+	const few = 3 // for each node
+	s, err := h.parse(0)
+	if err == nil && !h.chooses("workload.clients") && s.Workload.Clients <= few*len(s.Nodes()) {
+		h.o.Say("the scenario allows only %s, who may miss short anomalies; without workload.clients, the hunt tries "+
+			"up to 60", checker.ShowCount(s.Workload.Clients, "client"))
+	}
 }

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -23,6 +24,7 @@ const (
 // tally counts the runs of one scenario.
 type tally struct {
 	found, valid, vacuous, runs int
+	shortest                    time.Duration // of the runs that did not find it
 
 	last     *checker.Result   // of the last run that found the anomaly; its directory is foundDir
 	shows    []string          // the anomalies of the runs that found it
@@ -75,6 +77,25 @@ func (h *hunt) repeat(
 	return t, nil
 }
 
+// sample is repeat for a scenario that the finding may adopt, which it returns. Its runs end as
+// soon as they have the anomaly.
+func (h *hunt) sample(ctx context.Context, f *Finding, c change, more func(tally) int) (*small, tally, error) {
+	h.locked(func() { h.fit(c.s) })
+	s, err := brief(c.s)
+	if err != nil {
+		return nil, tally{}, err
+	}
+	h.wanted = f.Anomalies[0]
+	defer func() { h.wanted = "" }()
+	t, err := h.repeat(ctx, f, c.s, c.What, more)
+	return s, t, err
+}
+
+// took returns the length of a run's history.
+func took(r *checker.Result) time.Duration {
+	return time.Duration(r.Stats.Seconds * float64(time.Second))
+}
+
 // add counts a run with these anomalies, and reports whether the wanted one is among them.
 func (t *tally) add(r *checker.Result, anomalies []string, wanted string) bool {
 	switch {
@@ -89,6 +110,7 @@ func (t *tally) add(r *checker.Result, anomalies []string, wanted string) bool {
 	case r.Verdict == checker.Vacuous:
 		t.vacuous++
 	}
+	t.shortest = min(cmp.Or(t.shortest, took(r)), took(r))
 	return false
 }
 

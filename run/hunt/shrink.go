@@ -11,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"schism/scenario"
+	"schism/workload"
 )
 
 // small is a scenario while it shrinks.
@@ -37,6 +38,9 @@ func compact(text []byte) (*small, error) {
 
 // brief writes a scenario in its shortest form, without names that no step uses.
 func brief(s *scenario.Scenario) (*small, error) {
+	if s.Workload.Retry == workload.RetryNone { // else it would count as an unusual setting
+		s.Workload.Retry = ""
+	}
 	text, err := s.Brief()
 	if err != nil {
 		return nil, err
@@ -61,7 +65,7 @@ func (h *hunt) fit(s *scenario.Scenario) {
 	}
 	var longest time.Duration
 	for _, e := range s.Nemesis {
-		longest = max(longest, e.At+e.Length())
+		longest = max(longest, e.At+time.Duration(max(1, e.Times))*e.Length())
 	}
 	restarts := time.Duration(len(faults(s))*len(s.Nodes())) * h.state.Learned.Startup
 	s.Workload.Duration = min(s.Workload.Duration, (longest + restarts + slack).Round(unit))
@@ -90,7 +94,10 @@ func (a Attempt) includes(other Attempt) bool {
 func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 	candidates := changes(now, h.free)
 	if f.Stage == shrinkingFaults {
-		candidates = apply(now, fewerFaults)
+		candidates = apply(now, func(s *scenario.Scenario, doc *yaml.Node) []edit {
+			features := dropFields(doc, func(path string) bool { return isFeature(path) && h.free(path) })
+			return append(fewerFaults(s, doc), features...)
+		})
 	}
 	for c := range candidates {
 		if !slices.ContainsFunc(f.Rejected, c.includes) {
@@ -99,12 +106,12 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 	}
 	h.update(func() {
 		has := h.traits(now)
-		if known := h.state.cause(f.Anomalies[0], has); known != nil && known != f && known.Stage > shrinkingFaults {
+		if known := h.state.sameCause(f, has); known != nil {
 			h.merge(f, known)
 			return
 		}
 		if f.Needs = has; f.Stage == shrinkingFaults {
-			f.Needs = faultTraits(now)
+			f.Needs = slices.DeleteFunc(has, func(trait string) bool { return within(trait, "cluster") })
 		}
 		f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
 	})
@@ -116,8 +123,7 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
-	h.locked(func() { h.fit(c.s) })
-	t, err := h.repeat(ctx, f, c.s, c.What, func(t tally) int { return t.missing(enough, times) })
+	next, t, err := h.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times) })
 	if err != nil {
 		return err
 	}
@@ -126,9 +132,5 @@ func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
 		return nil
 	}
 	h.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, atOnce))
-	next, err := brief(c.s)
-	if err != nil {
-		return err
-	}
 	return h.adopt(f, next, t, func() {})
 }

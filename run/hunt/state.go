@@ -60,6 +60,8 @@ type Finding struct {
 	// Share is the part of the repetitions of its first scenario that found it; 0: it has not come
 	// back.
 	Share float64 `json:"share,omitempty"`
+	// Rare is true if it needed several rounds of its faults to come back, or seldom did so.
+	Rare bool `json:"rare,omitempty"`
 	// Stage is how many stages of its examination are over.
 	Stage int `json:"stage,omitempty"`
 	// Unshrunk is true if it has its first scenario again, because the smallest one never failed.
@@ -82,7 +84,7 @@ type Finding struct {
 	Rejected []Attempt `json:"rejected,omitempty"`
 }
 
-// The stages of an examination. Faults come first, because the search can avoid them.
+// The stages of an examination. Faults and features come first, because they set causes apart.
 const (
 	shrinkingFaults = iota
 	shrinkingSettings

@@ -1,0 +1,94 @@
+package hunt
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"gopkg.in/yaml.v3"
+
+	"schism/scenario"
+)
+
+// Shrinking needs a scenario that fails in most runs. If it fails in one of ten, each step takes a
+// dozen runs and still depends on luck, and a control takes thirty.
+
+// comeBack looks for a scenario in which the anomaly of a finding comes back often. It tries the
+// last episode, whose runs are short, and the whole scenario. Then it tries both in several rounds:
+// a race needs many attempts, and a round costs less than a new cluster.
+func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
+	candidates := append(slices.Collect(apply(now, onlyLast)), change{now.s, Attempt{What: "whether it comes back"}})
+	var best *small
+	var most tally
+	for i := 0; i < len(candidates); i++ {
+		s, t, err := h.sample(ctx, f, candidates[i], mostly)
+		if err != nil {
+			return err
+		} else if t.found >= confirm {
+			return h.cameBack(f, s, t)
+		} else if t.found >= most.found { // a later one has more chances
+			best, most = s, t
+		}
+		candidates = slices.AppendSeq(candidates, apply(s, inRounds(t)))
+	}
+	untried := false
+	h.locked(func() { untried = slices.ContainsFunc(f.Runs[1:], func(n int) bool { return !h.fixed(n) }) })
+	if most.found == 0 && untried { // another run of the finding has better chances
+		return h.cameBack(f, best, most)
+	}
+	s, t, err := h.sample(ctx, f, change{best.s, Attempt{What: "how rare it is"}}, func(t tally) int {
+		return min(confirm-t.found, lastCheck-t.runs)
+	})
+	if err != nil {
+		return err
+	}
+	return h.cameBack(f, s, t)
+}
+
+// mostly asks for runs until it is clear whether most of them find the anomaly.
+func mostly(t tally) int { return t.missing(confirm, confirm+1) }
+
+func (h *hunt) cameBack(f *Finding, s *small, t tally) error {
+	if t.found == 0 {
+		h.o.Say("%s does not come back: %d more runs of its scenario did not find it", f.Name, t.runs)
+	} else {
+		h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
+	}
+	return h.adopt(f, s, t, func() {
+		f.Share, f.Examined, f.Rare = t.share(), t.found == 0, t.found < confirm || hasRounds(s.s)
+	})
+}
+
+// inRounds returns the edit that repeats the faults of a scenario, after runs with a single round.
+// A change of members or versions cannot be repeated.
+func inRounds(once tally) func(*scenario.Scenario, *yaml.Node) []edit {
+	const fewest, most, together = 2, 10, 20 * time.Second
+	rounds := min(max(int(together/max(once.shortest, time.Second)), fewest), most)
+	return func(s *scenario.Scenario, doc *yaml.Node) []edit {
+		if len(s.Nemesis) == 0 || hasRounds(s) || remakes(s) {
+			return nil
+		}
+		return []edit{{fmt.Sprintf("its faults %d times in a row", rounds), func() {
+			put(doc, "workload", "duration", (time.Duration(rounds) * s.Workload.Duration).String())
+			for _, entry := range field(doc, "nemesis").Content {
+				entry.Content = append(entry.Content, scalar("times"), scalar(strconv.Itoa(rounds)))
+			}
+		}}}
+	}
+}
+
+// oneRound undoes inRounds.
+func oneRound(s *scenario.Scenario, doc *yaml.Node) []edit {
+	if !hasRounds(s) {
+		return nil
+	}
+	return []edit{{"its faults only once", func() {
+		for _, entry := range field(doc, "nemesis").Content {
+			drop(entry, "times")
+		}
+	}}}
+}
+
+func hasRounds(s *scenario.Scenario) bool { return len(s.Nemesis) > 0 && s.Nemesis[0].Times > 0 }

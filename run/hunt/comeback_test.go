@@ -1,0 +1,65 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"schism/scenario"
+)
+
+// seenIn returns a hunt whose search has run a sequence of faults for each run.
+func seenIn(t *testing.T, system player, sequences ...string) *hunt {
+	h := &hunt{space: fixed(t), o: options(t, 2), play: system}
+	if err := h.load(t.Context(), new(State)); err != nil {
+		t.Fatal(err)
+	}
+	for i, steps := range sequences {
+		s, err := h.parse(0, "workload.retry=none", fmt.Sprintf("nemesis=[{at: 1s, sequence: [%s]}]", steps))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := system(t.Context(), s, h.runDir(i+1), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h.judged(i+1, 0, r)
+	}
+	return h
+}
+
+// One kill in ten loses a write. The hunt hands back a scenario that always shows that.
+func TestComeBack_Race(t *testing.T) {
+	kills := 0
+	h := seenIn(t, buggy(func(_ *scenario.Scenario, kind, _ string) string {
+		if kind == "kill" {
+			if kills++; kills%10 == 1 {
+				return "lost-write"
+			}
+		}
+		return ""
+	}), "{pause: one, meanwhile: [{kill: n1, for: 1s}]}")
+	if err := h.examineAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	f := h.state.Findings[0]
+	if f.Failed != lastCheck || f.Control != "without faults" || !slices.Equal(f.Needs, []string{"kill"}) {
+		t.Errorf("the finding is %+v", f)
+	}
+	if got := faultsIn(t, h.file(f)); !slices.Equal(got, slices.Repeat([]string{"kill"}, 10)) {
+		t.Errorf("its scenario has %v, want ten kills", got)
+	}
+}
+
+func TestSimplify(t *testing.T) {
+	const kill = "{kill: one, for: 1s}"
+	h := seenIn(t, buggy(on("lost-write", "kill")), "{pause: one, for: 1s}, "+kill, kill)
+	h.reassign()
+	f := h.state.Findings[0]
+	if got := faultsIn(t, h.file(f)); len(got) != 1 || !slices.Equal(f.Runs, []int{2, 1}) {
+		t.Errorf("the finding has the faults %v and the runs %v, want those of run 2 first", got, f.Runs)
+	}
+	if has := h.state.Seen[2].Has; !slices.Equal(has, []string{"kill"}) {
+		t.Errorf("run 2 has the traits %v, want only its kill", has)
+	}
+}

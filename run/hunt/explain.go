@@ -1,0 +1,121 @@
+package hunt
+
+import (
+	"slices"
+
+	"schism/checker"
+)
+
+// A hunt sees no causes, only what a run had and what it showed. So a finding explains an anomaly
+// if it causes one like it, and the run had everything that the finding needs. A second cause with
+// the same anomaly shows in a run that lacks one of these needs.
+
+// explains reports whether the finding may be the cause of an anomaly in a run with these traits.
+// As long as its needs are unknown, it may be the cause of all anomalies of its run.
+func (f *Finding) explains(anomaly string, has []string) bool {
+	switch {
+	case f.Stage > shrinkingFaults:
+		// Weak isolation needs nothing, and must not hide the stale reads of a partition for good.
+		like := func(own string) bool {
+			return own == anomaly || own == symptom(anomaly) || len(f.Needs) > 0 && symptom(own) == symptom(anomaly)
+		}
+		return slices.ContainsFunc(slices.Concat(f.Shows, f.Aliases), like) && subset(f.Needs, has) ||
+			like(f.Anomalies[0]) && f.ofFeature(has)
+	case f.Examined: // it did not come back
+		return anomaly == f.Anomalies[0]
+	}
+	return slices.Contains(f.Anomalies, anomaly)
+}
+
+// ofFeature reports whether the finding needs clients that do something special, and a run has all
+// its settings. Then the kind of fault does not matter: any of them makes a client retry.
+func (f *Finding) ofFeature(has []string) bool {
+	return slices.ContainsFunc(f.Needs, isFeature) && subset(f.Needs, slices.Concat(has, ofFaults(f.Needs)))
+}
+
+// symptom returns one name for anomalies that differ only in the workload that shows them. A read
+// that misses a write is a cycle among transactions, for example.
+func symptom(anomaly string) string {
+	switch anomaly {
+	case checker.GSingle, checker.Resurrected, checker.ReadYourWrites, checker.MonotonicReads:
+		return checker.StaleRead
+	case checker.G1a:
+		return checker.DirtyRead
+	case checker.IncompatibleOrder, checker.OffsetConflict:
+		return checker.Reordered
+	case checker.Diverged:
+		return checker.Fractured
+	}
+	return anomaly
+}
+
+func subset(part, all []string) bool {
+	return !slices.ContainsFunc(part, func(one string) bool { return !slices.Contains(all, one) })
+}
+
+// cause returns the finding that explains an anomaly, and that the hunt knows best; or nil.
+func (s *State) cause(anomaly string, has []string) (best *Finding) {
+	for _, f := range s.Findings {
+		if f.explains(anomaly, has) && (best == nil || f.Stage > best.Stage) {
+			best = f
+		}
+	}
+	return best
+}
+
+// sameCause returns another finding that explains the smallest scenario of this one, or nil. Any
+// of its anomalies is enough if both need the same faults: a cause often has several.
+func (s *State) sameCause(f *Finding, has []string) *Finding {
+	for _, known := range s.Findings {
+		if known == f || known.Stage == shrinkingFaults {
+			continue
+		}
+		explained := func(anomaly string) bool { return known.explains(anomaly, has) }
+		sameFaults := len(known.Needs) > 0 && subset(ofFaults(has), known.Needs)
+		if explained(f.Anomalies[0]) || sameFaults && slices.ContainsFunc(f.Shows, explained) {
+			return known
+		}
+	}
+	return nil
+}
+
+// ofFaults returns the traits that are no settings.
+func ofFaults(traits []string) []string { return slices.DeleteFunc(slices.Clone(traits), mayCause) }
+
+// effects returns what a kind of fault does to a system. Most bugs that one kind shows are also
+// shown by the other kinds with its effects.
+func effects(kind string) []string {
+	switch kind {
+	case "one-way", "cut", "pause":
+		return []string{"partition"}
+	case "loss", "rate-limit":
+		return []string{"delay"}
+	case "restart", "rolling-restart":
+		return []string{"kill"}
+	case "add", "remove":
+		return []string{"replace"}
+	case "upgrade":
+		return []string{"kill", kind}
+	case "power-loss":
+		return []string{"kill", kind}
+	case "torn-power-loss":
+		return []string{"kill", "power-loss", kind}
+	case "full-disk", "broken-disk": // the nodes restart afterwards
+		return []string{"kill", "broken-disk"}
+	}
+	return []string{kind}
+}
+
+func faultTraits(s *small) (all []string) {
+	for _, kind := range faults(s.s) {
+		all = union(all, effects(kind))
+	}
+	return all
+}
+
+// traits returns what a cause may need of a scenario: the effects of its faults, and the paths of
+// the unusual settings that the hunt chose.
+func (h *hunt) traits(s *small) []string {
+	usual := func(path string) bool { return !mayCause(path) || !h.free(path) }
+	return append(faultTraits(s), slices.DeleteFunc(droppable(s.doc()), usual)...)
+}
