@@ -9,6 +9,7 @@ import (
 	"schism/cluster"
 	"schism/internal/waiting"
 	"schism/kubernetes"
+	"schism/nemesis"
 	"schism/scenario"
 )
 
@@ -58,5 +59,9 @@ func Tidy(ctx context.Context, s *scenario.Scenario) error {
 	if err != nil {
 		return err
 	}
-	return (&run{s: s, cluster: pods}).removeTraces(ctx)
+	return tidy(ctx, s, pods)
+}
+
+func tidy(ctx context.Context, s *scenario.Scenario, pods cluster.Cluster) error {
+	return (&run{s: s, cluster: pods, roster: nemesis.NewRoster(s.Nodes(), s.Layout())}).removeTraces(ctx)
 }

@@ -45,7 +45,7 @@ func (h *hunt) slowest() (lines []string) {
 			last := strings.TrimSpace(string(log))
 			last = strings.TrimSpace(last[strings.LastIndexByte(last, '\n')+1:])
 			longest, lines = took, []string{fmt.Sprintf("%s has run for %v: %s", dir, took.Round(time.Second),
-				cmp.Or(last, "its log is empty"))}
+				cmp.Or(last, "it has no log here yet"))}
 		}
 	}
 	return lines
