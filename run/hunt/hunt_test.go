@@ -318,8 +318,9 @@ workload: {name: register, clients: 3, keys: 1, rate: 12/s, watchers: false, mix
 		if f.Failed == 0 || !slices.Contains(f.Anomalies, "stale-read") || f.Control == "" {
 			t.Errorf("the finding is %+v", f)
 		}
-		if small, err := scenario.Load(filepath.Join(o.Dir, f.Name+".yaml")); err != nil || len(faults(small)) != 1 {
-			t.Errorf("the smallest scenario must have one fault: %+v, %v", small, err)
+		small, err := scenario.Load(filepath.Join(o.Dir, f.Name+".yaml"))
+		if err != nil || len(small.Nemesis) != 1 || len(faults(small)) != max(1, small.Nemesis[0].Times) {
+			t.Errorf("the smallest scenario must have one fault in each round: %+v, %v", small, err)
 		}
 		if !exists(history.RunDir(filepath.Join(o.Dir, f.Name)).Report()) {
 			t.Errorf("%s has no report", f.Name)
