@@ -23,6 +23,7 @@ var imports = []struct {
 	{"schism/clock", []string{}},
 	{"schism/docs/...", []string{"schism", "schism/cmd/cli"}},
 	{"schism/internal/testenv", []string{}},
+	{"schism/internal/lazy", []string{}},
 	{"schism/internal/logline", []string{}},
 	{"schism/internal/browse", []string{"schism/checker/...", "schism/history", "schism/run/hunt"}},
 	{"schism/internal/logtime", []string{"schism/history", "schism/internal/logline"}},
@@ -122,8 +123,8 @@ var imports = []struct {
 	}},
 }
 
-// speech has the packages that any part of the tester may import, to say what goes on.
-var speech = []string{"schism/internal/reasons", "schism/internal/waiting"}
+// anywhere has the small packages that any part of the tester may import.
+var anywhere = []string{"schism/internal/lazy", "schism/internal/reasons", "schism/internal/waiting"}
 
 // The core is a pure function of its inputs: no clock, no disk, no network.
 var pure = map[string][]string{
@@ -198,7 +199,7 @@ func TestImportRules(t *testing.T) {
 			if path != "schism" && !strings.HasPrefix(path, "schism/") {
 				continue
 			}
-			if slices.Contains(speech, path) && !matches("schism/targetnode/...", src.pkg) {
+			if slices.Contains(anywhere, path) && !matches("schism/targetnode/...", src.pkg) {
 				continue
 			}
 			if !slices.ContainsFunc(imports[rule].may, func(p string) bool { return matches(p, path) }) {

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
-	"regexp"
 	"slices"
 
 	"github.com/anishathalye/porcupine"
 
 	"schism/checker"
 	"schism/checker/objects"
+	"schism/internal/lazy"
 	"schism/internal/models"
 	"schism/workload"
 )
@@ -39,14 +39,14 @@ type Model struct {
 	Operations map[string]Argument
 }
 
-var plainName = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
+var plainName = lazy.Regexp(`^[a-z][a-z0-9-]*$`)
 
 // AddModel lets scenarios and histories name a model of yours. Call it before you load them. It
 // panics if the model is incomplete, or has the name of one of schism.
 func AddModel(m Model) {
 	names, p := slices.Sorted(maps.Keys(m.Operations)), m.Porcupine
 	about := cmp.Or(m.About, "a model of this program")
-	odd := func(name string) bool { return !plainName.MatchString(name) }
+	odd := func(name string) bool { return !plainName().MatchString(name) }
 	refuse := func(why string) { panic(fmt.Sprintf("schism: cannot add the model %q: %s", m.Name, why)) }
 	switch {
 	case odd(m.Name) || slices.ContainsFunc(names, odd):

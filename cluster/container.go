@@ -2,12 +2,13 @@ package cluster
 
 import (
 	"os"
-	"regexp"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // containerID is a folder of the engine, as in /var/lib/docker/containers/ID/hostname.
-var containerID = regexp.MustCompile(`/([0-9a-f]{64})/`)
+var containerID = lazy.Regexp(`/([0-9a-f]{64})/`)
 
 // containerOf returns the container that owns the network of a process, by the process's
 // /proc/self/mountinfo. It returns "" outside of containers. The engine mounts /etc/hostname from a
@@ -18,7 +19,7 @@ func containerOf(mountinfo string) string {
 		if len(fields) < 5 || fields[4] != "/etc/hostname" {
 			continue
 		}
-		if id := containerID.FindStringSubmatch(fields[3]); id != nil {
+		if id := containerID().FindStringSubmatch(fields[3]); id != nil {
 			return id[1]
 		}
 	}

@@ -3,9 +3,10 @@ package cluster
 import (
 	"bytes"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // Exit says how a node exited.
@@ -47,18 +48,18 @@ func (x Exit) Incident(node string) Incident {
 const mostOfLog = 1 << 20
 
 // crash matches the line before the stack traces of a Go program that crashed.
-var crash = regexp.MustCompile(`(?m)^(panic: |fatal error: |SIG[A-Z]+: ).*$`)
+var crash = lazy.Regexp(`(?m)^(panic: |fatal error: |SIG[A-Z]+: ).*$`)
 
 // denied matches a line in which the machine denies a process what it needs. Many programs print a
 // stack trace or a farewell after it, which is shorter than afterDenial bytes.
-var denied = regexp.MustCompile(`(?mi)^.*(address (already )?in use|EADDRINUSE|no space left on device|` +
+var denied = lazy.Regexp(`(?mi)^.*(address (already )?in use|EADDRINUSE|no space left on device|` +
 	`too many open files|cannot allocate memory|transport endpoint is not connected).*$`)
 
 const afterDenial = 8 << 10
 
 // causedBy matches a cause in a stack trace of Java. The last one is the first that was thrown. It
 // counts if the log ends within afterCause bytes.
-var causedBy = regexp.MustCompile(`(?m)^Caused by: (.*)$`)
+var causedBy = lazy.Regexp(`(?m)^Caused by: (.*)$`)
 
 const afterCause = 2 << 10
 
@@ -70,13 +71,13 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	if err != nil {
 		return ""
 	}
-	if line := denied.Find(text[max(0, len(text)-afterDenial):]); line != nil {
+	if line := denied().Find(text[max(0, len(text)-afterDenial):]); line != nil {
 		return string(line)
 	}
-	if line := crash.Find(text); line != nil {
+	if line := crash().Find(text); line != nil {
 		return string(line)
 	}
-	if all := causedBy.FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
+	if all := causedBy().FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
 		return string(all[len(all)-1][1])
 	}
 	text = bytes.TrimSpace(withoutUsage(text))
@@ -101,17 +102,17 @@ func LastLines(log io.ReaderAt, from, to int64) string {
 const longestUsage = 64 << 10
 
 var (
-	usageStart = regexp.MustCompile(`(?mi)^([ \t]*usage( of .*)?:|[ \t]+--?\w)`)
-	usageFlag  = regexp.MustCompile(`(?m)^[ \t]+--?\w|\[-|\[(?i:options|flags)\]`)
+	usageStart = lazy.Regexp(`(?mi)^([ \t]*usage( of .*)?:|[ \t]+--?\w)`)
+	usageFlag  = lazy.Regexp(`(?m)^[ \t]+--?\w|\[-|\[(?i:options|flags)\]`)
 	// complaint matches the error that some programs print below the usage text.
-	complaint = regexp.MustCompile(`(?i)^(\S.*)?\b(error|fatal)\b`)
+	complaint = lazy.Regexp(`(?i)^(\S.*)?\b(error|fatal)\b`)
 )
 
 // withoutUsage removes the usage text with which a program hides the error above it. It only does
 // so near the beginning of a log, and if the text is as indented as a list of flags.
 func withoutUsage(log []byte) []byte {
 	const mostAbove = 30 // lines
-	at := usageStart.FindIndex(log)
+	at := usageStart().FindIndex(log)
 	if at == nil || len(log) >= longestUsage {
 		return log
 	}
@@ -126,10 +127,11 @@ func withoutUsage(log []byte) []byte {
 			other++
 		}
 	}
-	if len(above) == 0 || bytes.Count(above, []byte("\n")) > mostAbove || !usageFlag.Match(usage) || other > indented+2 {
+	if len(above) == 0 || bytes.Count(above, []byte("\n")) > mostAbove || !usageFlag().Match(usage) ||
+		other > indented+2 {
 		return log
 	}
-	if last := usage[bytes.LastIndexByte(usage, '\n')+1:]; complaint.Match(last) {
+	if last := usage[bytes.LastIndexByte(usage, '\n')+1:]; complaint().Match(last) {
 		return slices.Concat(above, []byte("\n"), last)
 	}
 	return above

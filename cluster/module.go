@@ -7,9 +7,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"time"
 
+	"schism/internal/lazy"
 	"schism/internal/waiting"
 )
 
@@ -24,7 +24,7 @@ type Module struct {
 // Version is a version of a system, such as 3.6.12.
 type Version string
 
-var validVersion = regexp.MustCompile(`^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
+var validVersion = lazy.Regexp(`^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
 
 // UnmarshalText reads a version, with or without the "v" before it.
 func (v *Version) UnmarshalText(text []byte) error {
@@ -32,7 +32,7 @@ func (v *Version) UnmarshalText(text []byte) error {
 	if len(text) > 0 && text[0] == 'v' {
 		number = text[1:]
 	}
-	if !validVersion.Match(number) {
+	if !validVersion().Match(number) {
 		return fmt.Errorf("%q is no version such as 3.6.12", text)
 	}
 	*v = Version(number)

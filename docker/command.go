@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -21,6 +20,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/mesh"
+	"schism/internal/lazy"
 	"schism/internal/waiting"
 )
 
@@ -57,7 +57,7 @@ func (r *Runtime) command(ctx context.Context, env []string, stdin io.Reader, lo
 type output struct{ mesh.Tail }
 
 func (o *output) lines() []string {
-	plain := strings.TrimSpace(noise.ReplaceAllString(o.Tail.String(), ""))
+	plain := strings.TrimSpace(noise().ReplaceAllString(o.Tail.String(), ""))
 	return strings.FieldsFunc(plain, func(r rune) bool { return r == '\n' || r == '\r' })
 }
 
@@ -123,7 +123,7 @@ func (r *Runtime) importImage(ctx context.Context, name string, content io.Reade
 
 // noise matches what would hide the cause of a failed build: the colour codes around its standard
 // error, and the paragraph that deprecates the old builder.
-var noise = regexp.MustCompile(`\x1b\[[0-9;]*m|(?m)^DEPRECATED: .*\n(?: +.*\n)*`)
+var noise = lazy.Regexp(`\x1b\[[0-9;]*m|(?m)^DEPRECATED: .*\n(?: +.*\n)*`)
 
 // progress reads the engine's output while it works. An error in it comes with status 200. It is
 // returned with the last lines before it. Engines have two fields for it: `error` is deprecated.
@@ -153,7 +153,7 @@ func progress(answer io.ReadCloser, err error) error {
 			return fmt.Errorf("%s; the last lines of the engine's output:%s", strings.TrimSpace(line.Error),
 				cluster.LastLines(log, 0, log.Size()))
 		}
-		output.WriteString(noise.ReplaceAllString(line.Stream, ""))
+		output.WriteString(noise().ReplaceAllString(line.Stream, ""))
 		if line.Status != "" {
 			output.WriteString(line.Status + "\n")
 		}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/mesh"
+	"schism/internal/lazy"
 	"schism/internal/nodeset"
 	"schism/internal/waiting"
 )
@@ -30,7 +30,7 @@ const firstPort = 7001
 // one of twenty containers that were started at once on two processors.
 const undoTime = 2 * time.Minute
 
-var validRun = regexp.MustCompile(`^[a-z0-9-]{1,40}$`)
+var validRun = lazy.Regexp(`^[a-z0-9-]{1,40}$`)
 
 // Start implements cluster.Runtime. It first removes what dead runs left, so that runs that were
 // killed never use up the engine's networks.
@@ -41,7 +41,7 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 	if spec.Report == nil {
 		spec.Report = func(cluster.Incident) {}
 	}
-	if !validRun.MatchString(spec.Run) {
+	if !validRun().MatchString(spec.Run) {
 		return nil, fmt.Errorf("docker: invalid run name %q: want 1 to 40 characters of a-z, 0-9 and -", spec.Run)
 	}
 	if _, err := r.Available(ctx); err != nil {

@@ -2,9 +2,10 @@ package history
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // LastLine separates the text of an incident from the last line of the node's log, if that line
@@ -22,13 +23,13 @@ type cause struct {
 	times   int
 }
 
-var numbers = regexp.MustCompile(`0x[0-9a-f]+|[0-9]+`)
+var numbers = lazy.Regexp(`0x[0-9a-f]+|[0-9]+`)
 
 // Add adds an incident, and reports whether it is the first one with its cause.
 func (c *Causes) Add(e Event) (first bool) {
 	what := strings.TrimPrefix(e.Error, e.Node+" ")
 	pattern, _, _ := strings.Cut(what, LastLine)
-	pattern = numbers.ReplaceAllString(pattern, "#")
+	pattern = numbers().ReplaceAllString(pattern, "#")
 	i := slices.IndexFunc(c.all, func(known *cause) bool { return known.pattern == pattern })
 	if first = i < 0; first {
 		i = len(c.all)

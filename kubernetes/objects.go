@@ -3,13 +3,13 @@ package kubernetes
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"time"
 
 	"schism/docker/netagent"
+	"schism/internal/lazy"
 )
 
 // object is a thing of the API server that schism creates.
@@ -88,7 +88,7 @@ func (p *pod) missing() string {
 }
 
 // denied matches the answer of a registry that wants a login.
-var denied = regexp.MustCompile(`(?i)denied|forbidden|authori[sz]|authenticat|credentials`)
+var denied = lazy.Regexp(`(?i)denied|forbidden|authori[sz]|authenticat|credentials`)
 
 // cannotStart returns why it is useless to wait for a pod of schism. It returns nil for other pods.
 func (p *pod) cannotStart() error {
@@ -97,7 +97,7 @@ func (p *pod) cannotStart() error {
 		return nil
 	}
 	c := p.status(role)
-	if w := c.State.Waiting; w != nil && strings.Contains(w.Reason, "Pull") && denied.MatchString(w.Message) {
+	if w := c.State.Waiting; w != nil && strings.Contains(w.Reason, "Pull") && denied().MatchString(w.Message) {
 		return fmt.Errorf("pod %s cannot pull its image; for a private one, name a secret in "+
 			"cluster.kubernetes.pull-secrets: %s", p.Metadata.Name, w.Message)
 	}

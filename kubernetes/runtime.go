@@ -11,9 +11,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 
 	"schism/cluster"
+	"schism/internal/lazy"
 	"schism/internal/nodeset"
 )
 
@@ -67,11 +67,11 @@ func (r *Runtime) Available(ctx context.Context) (string, error) {
 	return fmt.Sprintf("Kubernetes %s, namespace %s", version.GitVersion, r.Namespace), nil
 }
 
-var validRun = regexp.MustCompile(`^[a-z0-9-]{1,40}$`)
+var validRun = lazy.Regexp(`^[a-z0-9-]{1,40}$`)
 
 // Start implements cluster.Runtime.
 func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster, error) {
-	if !validRun.MatchString(spec.Run) {
+	if !validRun().MatchString(spec.Run) {
 		return nil, fmt.Errorf("kubernetes: invalid run name %q: want 1 to 40 characters of a-z, 0-9 and -", spec.Run)
 	}
 	if spec.FaultyDisks && spec.Program.Running {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // Condition is something that a schedule waits for. The zero value means no condition.
@@ -49,10 +49,10 @@ const conditions = "written, recovered, leader, leader changed, leader == n1, le
 	"fired ack.hold at n1 4 times, 3 hold NAME, answered NAME, {log: PATTERN}, {before: fsync}"
 
 var (
-	comparison = regexp.MustCompile(`^leader\s*([=!]=)\s*(\S+)$`)
-	firing     = regexp.MustCompile(`^fired (\S+)(?: at (\S+))?(?: (\d{1,4}) times)?$`)
-	holding    = regexp.MustCompile(`^(\d{1,3}) hold (\S+)$`)
-	answering  = regexp.MustCompile(`^answered (\S+)$`)
+	comparison = lazy.Regexp(`^leader\s*([=!]=)\s*(\S+)$`)
+	firing     = lazy.Regexp(`^fired (\S+)(?: at (\S+))?(?: (\d{1,4}) times)?$`)
+	holding    = lazy.Regexp(`^(\d{1,3}) hold (\S+)$`)
+	answering  = lazy.Regexp(`^answered (\S+)$`)
 )
 
 // ofRegion is the prefix of a condition about the region leader.
@@ -70,23 +70,23 @@ func (c *Condition) UnmarshalText(text []byte) error {
 		*c = Condition{region: region, test: t}
 		return nil
 	}
-	if m := comparison.FindSubmatch(bare); m != nil {
+	if m := comparison().FindSubmatch(bare); m != nil {
 		*c = Condition{region: region, test: test("leader " + string(m[1])), node: string(m[2])}
 		return nil
 	}
-	if m := firing.FindSubmatch(text); m != nil {
+	if m := firing().FindSubmatch(text); m != nil {
 		*c = Condition{test: fired, name: string(m[1]), node: string(m[2]), count: 1}
 		if len(m[3]) > 0 {
 			c.count, _ = strconv.Atoi(string(m[3])) // the pattern allows only a few digits
 		}
 		return nil
 	}
-	if m := holding.FindSubmatch(text); m != nil {
+	if m := holding().FindSubmatch(text); m != nil {
 		*c = Condition{test: held, name: string(m[2])}
 		c.count, _ = strconv.Atoi(string(m[1])) // the pattern allows only a few digits
 		return nil
 	}
-	if m := answering.FindSubmatch(text); m != nil {
+	if m := answering().FindSubmatch(text); m != nil {
 		*c = Condition{test: answered, name: string(m[1])}
 		return nil
 	}

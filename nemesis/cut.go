@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // Arrow is the links from some nodes to others: n1->n2, or leader<->n2 for both directions. Within
@@ -22,11 +22,11 @@ type Arrow struct {
 	Both     bool
 }
 
-var arrow = regexp.MustCompile(`^([^<>]+?)\s*(<?->)\s*([^<>]+)$`)
+var arrow = lazy.Regexp(`^([^<>]+?)\s*(<?->)\s*([^<>]+)$`)
 
 // UnmarshalText reads an arrow.
 func (a *Arrow) UnmarshalText(text []byte) error {
-	m := arrow.FindSubmatch(text)
+	m := arrow().FindSubmatch(text)
 	if m == nil {
 		return fmt.Errorf("%q is not a link (write n1->n2, or n1<->n2 for both directions)", text)
 	}

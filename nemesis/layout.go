@@ -101,7 +101,7 @@ func (s *Step) checkPool(nodes []string, l history.Layout, d *strictyaml.Documen
 			d.Errorf(hint, at, "%s: %s %s", s, name, others)
 		case *selector == Leader && len(l.Holding(pool)) == 0:
 			d.Errorf(hint, at, "%s: the leader %s", s, others)
-		case randomK.MatchString(name) && selector.size(0) > len(pool):
+		case randomK().MatchString(name) && selector.size(0) > len(pool):
 			d.Errorf(hint, at, "%s: there are only %d such nodes", s, len(pool))
 		case *selector == Minority && !slices.ContainsFunc(l.DataAt, func(g []string) bool { return len(g) > 2 }):
 			d.Errorf("a minority needs a group of three nodes with data", at, "%s would pick 0 nodes", name)

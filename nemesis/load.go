@@ -3,7 +3,6 @@ package nemesis
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
@@ -12,6 +11,7 @@ import (
 
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/lazy"
 	"schism/workload"
 )
 
@@ -28,11 +28,11 @@ type Clients interface {
 	Begun() int
 }
 
-var noOperations = regexp.MustCompile(`^0\s*/\s*[a-z]+$`)
+var noOperations = lazy.Regexp(`^0\s*/\s*[a-z]+$`)
 
 func decodeLoad(n *yaml.Node, d *strictyaml.Document) Fault {
 	l := &Load{}
-	if n.Kind != yaml.ScalarNode || !noOperations.MatchString(n.Value) { // a workload cannot have the rate 0
+	if n.Kind != yaml.ScalarNode || !noOperations().MatchString(n.Value) { // a workload cannot have the rate 0
 		d.Value(n, &l.Rate)
 	}
 	return l

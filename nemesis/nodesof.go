@@ -6,24 +6,24 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
-	"regexp"
 	"slices"
 	"sync"
 
 	"schism/configs/strictyaml"
+	"schism/internal/lazy"
 )
 
 // NodesOf is the example of the selector that chooses the nodes of an earlier step again.
 const NodesOf = "nodes of NAME"
 
-var nodesOf = regexp.MustCompile(`^nodes of (\S+)$`)
+var nodesOf = lazy.Regexp(`^nodes of (\S+)$`)
 
 // stepName is the form of the names of steps.
-var stepName = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9-]{0,29}$`)
+var stepName = lazy.Regexp(`^[a-zA-Z][a-zA-Z0-9-]{0,29}$`)
 
 // step returns the name of the step whose nodes s chooses again. It is empty for other selectors.
 func (s Selector) step() string {
-	if m := nodesOf.FindStringSubmatch(string(s)); m != nil {
+	if m := nodesOf().FindStringSubmatch(string(s)); m != nil {
 		return m[1]
 	}
 	return ""

@@ -46,7 +46,7 @@ func decodePartition(n *yaml.Node, d *strictyaml.Document) Fault {
 
 // isSelector reports whether a word looks like a selector. The nodes are not known yet.
 func isSelector(word string) bool {
-	return Selector(word).isWord() || nodeLike.MatchString(word) || Selector(word).step() != ""
+	return Selector(word).isWord() || nodeLike().MatchString(word) || Selector(word).step() != ""
 }
 
 func (p *Partition) Kind() string { return "partition" }

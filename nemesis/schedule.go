@@ -217,7 +217,7 @@ func (s Schedule) checkNames(nodes []string, d *strictyaml.Document) {
 			at = []any{&step.Ask.Name}
 			operations[name] = true
 		}
-		if !stepName.MatchString(name) {
+		if !stepName().MatchString(name) {
 			d.Errorf("use letters, digits and hyphens", at, "invalid name %q", name)
 		} else if all[name] {
 			d.Errorf("give it another name", at, "two steps have the name %s", name)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // Selector chooses nodes when a fault strikes. It is the name of a node, or one of the words below.
@@ -35,7 +35,7 @@ const (
 	Rest         Selector = "rest"
 )
 
-var randomK = regexp.MustCompile(`^random\((\d+)\)$`)
+var randomK = lazy.Regexp(`^random\((\d+)\)$`)
 
 // SelectorKind is a selector that a scenario can name.
 type SelectorKind struct {
@@ -69,7 +69,7 @@ func selectorWords() []string {
 
 // isWord reports whether s is one of the words above, or random(k).
 func (s Selector) isWord() bool {
-	return slices.Contains(selectorWords(), string(s)) || randomK.MatchString(string(s))
+	return slices.Contains(selectorWords(), string(s)) || randomK().MatchString(string(s))
 }
 
 // size returns how many of n nodes s chooses, or -1 for rest.
@@ -88,7 +88,7 @@ func (s Selector) size(n int) int {
 	case Rest:
 		return -1
 	}
-	if m := randomK.FindStringSubmatch(string(s)); m != nil {
+	if m := randomK().FindStringSubmatch(string(s)); m != nil {
 		k, err := strconv.Atoi(m[1])
 		if err != nil {
 			return n + 1 // more than there can be
@@ -113,10 +113,10 @@ func (s *Selector) check(nodes []string, d *strictyaml.Document, around ...any) 
 	}
 }
 
-var nodeLike = regexp.MustCompile(`^n\d+$`)
+var nodeLike = lazy.Regexp(`^n\d+$`)
 
 func hintFor(name string, nodes, known []string) string {
-	if nodeLike.MatchString(name) {
+	if nodeLike().MatchString(name) {
 		return "the nodes are " + nodes[0] + " to " + nodes[len(nodes)-1]
 	}
 	return strictyaml.DidYouMean(name, known)

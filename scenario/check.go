@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"schism/checker/judge"
 	"schism/checker/txn"
 	"schism/configs/strictyaml"
+	"schism/internal/lazy"
 	"schism/nemesis"
 	"schism/workload"
 )
@@ -28,10 +28,10 @@ func (s *Scenario) checks() []func(*strictyaml.Document) {
 	return append(all, s.checkVariables)
 }
 
-var scenarioName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,59}$`)
+var scenarioName = lazy.Regexp(`^[a-z0-9][a-z0-9-]{0,59}$`)
 
 func (s *Scenario) checkName(d *strictyaml.Document) {
-	if !scenarioName.MatchString(s.Name) {
+	if !scenarioName().MatchString(s.Name) {
 		d.Errorf("name: stale-read, for example; it names the run directory", []any{&s.Name},
 			"the scenario needs a name of lower-case letters, digits and hyphens, found %q", s.Name)
 	}

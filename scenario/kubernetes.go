@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"schism/clients"
 	"schism/configs/strictyaml"
 	"schism/docker"
+	"schism/internal/lazy"
 	"schism/kubernetes"
 	"schism/kubernetes/remote"
 	"schism/systems/pods"
@@ -61,13 +61,13 @@ func (c *ClusterSpec) findPods(d *strictyaml.Document) {
 	c.selection = nil
 }
 
-var secretPath = regexp.MustCompile(`^[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*$`)
+var secretPath = lazy.Regexp(`^[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*$`)
 
 // checkPods reports what cannot be in cluster.kubernetes.
 func (s *Scenario) checkPods(d *strictyaml.Document) {
 	place := &s.Cluster.Kubernetes
 	for i, secret := range place.PullSecrets {
-		if !secretPath.MatchString(secret) {
+		if !secretPath().MatchString(secret) {
 			d.Errorf("write shop/registry for the secret registry in the namespace shop", []any{&place.PullSecrets[i], place},
 				"the pull secret %q is not NAMESPACE/NAME", secret)
 		}

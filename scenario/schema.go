@@ -408,7 +408,7 @@ func choices() map[string]schema {
 		kinds["enum"] = append(kinds["enum"].([]string), k.Name)
 	}
 	return map[string]schema{
-		"Scenario.name":      pattern(scenarioName.String(), "lower-case letters, digits and hyphens"),
+		"Scenario.name":      pattern(scenarioName().String(), "lower-case letters, digits and hyphens"),
 		"Scenario.checks":    enum(judge.CheckNames()...),
 		"Scenario.isolation": enum(txn.IsolationNames()...),
 		"WorkloadSpec.name":  enum(workload.Names()...),

@@ -2,11 +2,11 @@ package judge
 
 import (
 	"fmt"
-	"regexp"
 
 	"schism/checker"
 	"schism/history"
 	"schism/history/importers"
+	"schism/internal/lazy"
 )
 
 // annotate adapts the messages of checkers to a history without a scenario. There is no report that
@@ -36,12 +36,12 @@ func annotate(in *importers.Import, initial history.Initial, r *checker.Result) 
 
 // These match the times in messages if all times are 0.
 var (
-	noTime = regexp.MustCompile(` at 0\.000 s\b`)
-	noSpan = regexp.MustCompile(`\b0 µs (earlier|later|before|after)\b`)
+	noTime = lazy.Regexp(` at 0\.000 s\b`)
+	noSpan = lazy.Regexp(`\b0 µs (earlier|later|before|after)\b`)
 )
 
 func withoutTimes(text string) string {
-	return noSpan.ReplaceAllString(noTime.ReplaceAllString(text, ""), "$1")
+	return noSpan().ReplaceAllString(noTime().ReplaceAllString(text, ""), "$1")
 }
 
 // shown describes the operations of a proof. It lists only the first ones if there are many.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -12,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // Exits finds crashed-node: a node that exited by itself, or that never served again after a fault
@@ -139,7 +139,7 @@ func excuseNoService(h *history.History, x history.Exit) string {
 }
 
 // scarce matches the last words of a process that the machine left without a resource.
-var scarce = regexp.MustCompile(`(?i)no space left|disk (is )?full|disk fail|quota exceeded|read-only file system|` +
+var scarce = lazy.Regexp(`(?i)no space left|disk (is )?full|disk fail|quota exceeded|read-only file system|` +
 	`(input/output|i/o|disk) error|out of memory|cannot allocate memory|too many open files|` +
 	`resource temporarily unavailable|address (already )?in use|EADDRINUSE|transport endpoint is not connected`)
 
@@ -159,7 +159,7 @@ func excuse(h *history.History, x history.Exit) string {
 	} else if slices.Contains(outside, signal) {
 		return "something outside of the node ended it"
 	}
-	if found := scarce.FindString(x.Words); found != "" {
+	if found := scarce().FindString(x.Words); found != "" {
 		return fmt.Sprintf("the machine may be the cause: %q", found)
 	}
 	for i := range h.Faults {

@@ -3,12 +3,12 @@ package nodes
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // Recovery finds no-recovery: long after the last fault, the cluster or a node still does not do
@@ -61,11 +61,11 @@ func notRecovered(h *history.History) (failed []history.Exit, excused history.Ca
 }
 
 // exhausted matches the refusals of a system that the workload has filled.
-var exhausted = regexp.MustCompile(`(?i)\b(full|quota|oom|maxmemory|no ?space|space exceeded|too (large|big|long))\b`)
+var exhausted = lazy.Regexp(`(?i)\b(full|quota|oom|maxmemory|no ?space|space exceeded|too (large|big|long))\b`)
 
 func excuseNotRecovered(h *history.History, x history.Exit) string {
 	answers, _, _ := strings.Cut(x.Text, history.LastLine)
-	if found := exhausted.FindString(answers) + scarce.FindString(answers); found != "" {
+	if found := exhausted().FindString(answers) + scarce().FindString(answers); found != "" {
 		return fmt.Sprintf("the workload or the machine may be the cause: %q", found)
 	}
 	// A monotonic clock that has its rate again has left nothing behind, unlike a wall clock.

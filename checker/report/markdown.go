@@ -2,10 +2,10 @@ package report
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"schism/checker"
+	"schism/internal/lazy"
 )
 
 // Markdown describes the worst anomaly of a run for a bug tracker: the finding, its proof, and what
@@ -52,11 +52,11 @@ func writeFinding(b *strings.Builder, in Input) {
 
 // special matches what Markdown takes for markup, and what a tracker turns into a link to a person,
 // an issue or a site.
-var special = regexp.MustCompile("[\\\\`*_<>\\[\\]|~&$]|[@#]|://|www\\.")
+var special = lazy.Regexp("[\\\\`*_<>\\[\\]|~&$]|[@#]|://|www\\.")
 
 // escape makes text stay text in one line of Markdown.
 func escape(text string) string {
-	return special.ReplaceAllStringFunc(strings.Join(strings.Fields(plain(text)), " "), func(found string) string {
+	return special().ReplaceAllStringFunc(strings.Join(strings.Fields(plain(text)), " "), func(found string) string {
 		if len(found) > 1 || found == "@" || found == "#" {
 			return found[:1] + "<!---->" + found[1:] // trackers link these even after a backslash
 		}

@@ -4,12 +4,12 @@ package mysql
 import (
 	"database/sql/driver"
 	"errors"
-	"regexp"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
 
 	"schism/clients/sql"
+	"schism/internal/lazy"
 )
 
 // New connects as root to the database test.
@@ -76,11 +76,11 @@ func (dialect) Objection(version, level string, writable bool) string {
 
 // rollsBack matches the servers that roll back if they answer 40001, "deadlock". TiDB, Vitess and
 // others put their names into the version or the comment.
-var rollsBack = regexp.MustCompile(`^[\d.]+(-MariaDB|(-\d[\w.+~]*)?(-log)? ` +
+var rollsBack = lazy.Regexp(`^[\d.]+(-MariaDB|(-\d[\w.+~]*)?(-log)? ` +
 	`(MySQL (Community|Enterprise) Server|Percona (Server|XtraDB Cluster)|\((Debian|Ubuntu)\)))`)
 
 // RolledBack distrusts 40000. Group Replication answers so if a transaction conflicts, but also if
 // the server loses its group while it waits. Then the other servers may commit the transaction.
 func (dialect) RolledBack(version, state string) bool {
-	return state == "40001" && rollsBack.MatchString(version)
+	return state == "40001" && rollsBack().MatchString(version)
 }

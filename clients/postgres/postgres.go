@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net"
 	"os"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"schism/clients/sql"
+	"schism/internal/lazy"
 )
 
 // New connects as the user postgres to the database postgres, which every new server has.
@@ -92,9 +92,9 @@ func (dialect) Objection(string, string, bool) string { return "" }
 // rollsBack matches the servers that roll back if they answer with the class 40, "transaction
 // rollback". YugabyteDB, for example, calls itself PostgreSQL 15.2-YB-2.25 and may have committed.
 // CockroachDB answers 40003 then.
-var rollsBack = regexp.MustCompile(`^PostgreSQL [\w.]+( \((Debian|Ubuntu) [^)]*\))? on |^CockroachDB `)
+var rollsBack = lazy.Regexp(`^PostgreSQL [\w.]+( \((Debian|Ubuntu) [^)]*\))? on |^CockroachDB `)
 
 func (dialect) RolledBack(version, state string) bool {
 	const unknownCompletion = "40003"
-	return strings.HasPrefix(state, "40") && state != unknownCompletion && rollsBack.MatchString(version)
+	return strings.HasPrefix(state, "40") && state != unknownCompletion && rollsBack().MatchString(version)
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,6 +14,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fuse"
 
 	"schism/cluster"
+	"schism/internal/lazy"
 	"schism/internal/logline"
 )
 
@@ -148,12 +148,12 @@ func (h *hold) killed(ctx context.Context) bool {
 	return false
 }
 
-var pendingSignals = regexp.MustCompile(`(?m)^(?:SigPnd|ShdPnd):\s*[0-9a-f]*([0-9a-f]{8})$`)
+var pendingSignals = lazy.Regexp(`(?m)^(?:SigPnd|ShdPnd):\s*[0-9a-f]*([0-9a-f]{8})$`)
 
 // dying reports whether a thread has got SIGKILL.
 func dying(thread uint32) bool {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", thread)) // without it, the hold ends at its limit
-	for _, m := range pendingSignals.FindAllSubmatch(status, -1) {
+	for _, m := range pendingSignals().FindAllSubmatch(status, -1) {
 		if set, _ := strconv.ParseUint(string(m[1]), 16, 32); set&(1<<(syscall.SIGKILL-1)) != 0 {
 			return true
 		}

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
 	"schism/cluster"
+	"schism/internal/lazy"
 )
 
 // The values of Runtime.Network, beside "".
@@ -47,7 +47,7 @@ func fixedPort(p cluster.Program) (number int) {
 
 // addressLike matches an IPv4 address, the host of a URL, and a name with a port. The host is the
 // first or second group, and the port the third.
-var addressLike = regexp.MustCompile(
+var addressLike = lazy.Regexp(
 	`(?i)(?:(\b\d{1,3}(?:\.\d{1,3}){3}\b|localhost|\b[a-z][\w-]*(?:\.[\w-]+)+:\d+)|://(?:[^\s/@]*@)?([\w.-]+))(?::(\d+))?`)
 
 // needsMachine says why a program may work only if its nodes share the network of the machine; ""
@@ -65,7 +65,7 @@ func needsMachine(p cluster.Program, nodes []string) string {
 	for _, v := range p.Sketch(nodes) {
 		own, setup, given := netip.MustParseAddrPort(v.Listen[p.Ports[0].Name]).Addr(), p.Setup(v), false
 		text := strings.Join(slices.Concat(setup.Args, setup.Env, slices.Sorted(maps.Values(setup.Files))), "\n")
-		for _, m := range addressLike.FindAllStringSubmatch(text, -1) {
+		for _, m := range addressLike().FindAllStringSubmatch(text, -1) {
 			host := m[1] + m[2]
 			ip, _ := netip.ParseAddr(host) // a name is none of the following
 			given = given || ip == own

@@ -5,25 +5,26 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // placeholder matches {peer}, and also ${VARIABLE}, which is not one.
-var placeholder = regexp.MustCompile(`\$?\{[\w.-]+\}`)
+var placeholder = lazy.Regexp(`\$?\{[\w.-]+\}`)
 
 // list is a function of templates. It writes the format once for each node, with commas or the
 // separator between them: {{list .Nodes "{name}=http://{peer}"}}.
 func list(nodes []Peer, format string, separator ...string) (string, error) {
-	if !placeholder.MatchString(format) {
+	if !placeholder().MatchString(format) {
 		return "", fmt.Errorf(`the format %q of list is the same for each node: write "{name}" or "{PORT}" in it`, format)
 	}
 	var failed error
 	items := make([]string, len(nodes))
 	for i, node := range nodes {
-		items[i] = placeholder.ReplaceAllStringFunc(format, func(word string) string {
+		items[i] = placeholder().ReplaceAllStringFunc(format, func(word string) string {
 			if word[0] == '$' {
 				return word
 			}

@@ -11,13 +11,13 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"regexp"
 	"slices"
 	"strings"
 	"text/template"
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
+	"schism/internal/lazy"
 )
 
 // Text is a template.
@@ -45,20 +45,20 @@ func (t Text) execute(v cluster.View) (string, error) {
 type Error struct{ err error }
 
 var (
-	prefix = regexp.MustCompile(`^template: text:(\d+)(?::\d+)?: (?:executing "text" at <.*?>: )?(?:error calling ` +
+	prefix = lazy.Regexp(`^template: text:(\d+)(?::\d+)?: (?:executing "text" at <.*?>: )?(?:error calling ` +
 		`\w+: )?`)
-	unknown = regexp.MustCompile(`can't evaluate field (\w+) in type .*`)
+	unknown = lazy.Regexp(`can't evaluate field (\w+) in type .*`)
 )
 
 func (e *Error) Error() string {
 	text := e.err.Error()
-	if m := prefix.FindStringSubmatch(text); m != nil {
+	if m := prefix().FindStringSubmatch(text); m != nil {
 		text = text[len(m[0]):]
 		if m[1] != "1" {
 			text = "line " + m[1] + ": " + text
 		}
 	}
-	return unknown.ReplaceAllString(text, "there is no .$1")
+	return unknown().ReplaceAllString(text, "there is no .$1")
 }
 
 // Hint returns what templates can use if err comes from a template, else "".

@@ -21,6 +21,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/docker"
+	"schism/internal/lazy"
 	"schism/scenario"
 	"schism/systems/compose"
 )
@@ -214,7 +215,7 @@ func (s *starter) fromSystem() error {
 }
 
 func (s *starter) fromImage(ctx context.Context) error {
-	if !imageName.MatchString(s.Image) {
+	if !imageName().MatchString(s.Image) {
 		return fmt.Errorf("%q is not the name of an image, such as nats:2.12.1", s.Image)
 	}
 	base, _, _ := strings.Cut(path.Base(s.Image), "@")
@@ -272,7 +273,7 @@ func (s *starter) fromCompose(ctx context.Context, file, dir string) error {
 }
 
 // imageName accepts every name that Docker does, and nothing that means something else in YAML.
-var imageName = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*[a-zA-Z0-9]$`)
+var imageName = lazy.Regexp(`^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*[a-zA-Z0-9]$`)
 
 // scenarioName replaces what the name of a scenario cannot contain.
 func scenarioName(text string) string {

@@ -2,9 +2,10 @@ package cli
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // commandGuess is how a binary probably starts as a node, judging by its help.
@@ -34,14 +35,14 @@ func guessCommand(help string) *commandGuess {
 	if f, ok := g.find(`(raft-)?(bootstrap|init|new-cluster)`, true); ok {
 		g.add(f, "{{if .Bootstraps}}"+f.name+"{{end}}", "only for the first start of n1")
 	}
-	if m := folderInUsage.FindStringSubmatch(help); m != nil && !folder {
+	if m := folderInUsage().FindStringSubmatch(help); m != nil && !folder {
 		g.add(helpFlag{name: m[1]}, "{{.Data}}", "the folder for the node's data")
 	}
 	return g
 }
 
 // folderInUsage matches a last argument such as <data-dir>.
-var folderInUsage = regexp.MustCompile(`(?im)^usage:.* (<[\w-]*(dir|data|folder)[\w-]*>)\s*$`)
+var folderInUsage = lazy.Regexp(`(?im)^usage:.* (<[\w-]*(dir|data|folder)[\w-]*>)\s*$`)
 
 func (g *commandGuess) add(f helpFlag, text, meaning string) {
 	g.Arguments = append(g.Arguments, guessedArgument{f.name, text, meaning})
@@ -142,7 +143,7 @@ func (g *commandGuess) members() (found bool) {
 	// A node with no address of its own finds it in the list.
 	g.Peer = g.Peer || !own && f.says(`\b(raft|peers?)\b`)
 	format := scheme(f) + "{" + g.peerPort() + "}"
-	if m := named.FindStringSubmatch(f.value + " " + f.about); m != nil {
+	if m := named().FindStringSubmatch(f.value + " " + f.about); m != nil {
 		format = g.id + m[1] + m[2] + format
 	}
 	nodes, meaning := ".Nodes", "all nodes; write .Peers for only the others"
@@ -155,7 +156,7 @@ func (g *commandGuess) members() (found bool) {
 }
 
 // named matches an example in which nodes have names: id=host:port, 1@127.0.0.1:7000, id:host:port.
-var named = regexp.MustCompile(`(?i)[\w>]([=@])[\w<]|\b(?:id|name)>?(:)<?(?:host|addr|ip)`)
+var named = lazy.Regexp(`(?i)[\w>]([=@])[\w<]|\b(?:id|name)>?(:)<?(?:host|addr|ip)`)
 
 func (g *commandGuess) peerPort() string {
 	if g.Peer {

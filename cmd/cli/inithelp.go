@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"schism/internal/lazy"
 	"schism/internal/waiting"
 )
 
@@ -71,18 +72,18 @@ type helpFlag struct {
 
 // flagLine matches the first line of a flag, as Go's flag, pflag, argparse, clap, gflags and most
 // texts written by hand have it.
-var flagLine = regexp.MustCompile(`^\s*(?:-\w(?: [^\s,-]+)?, *)?(--?[a-zA-Z][\w.-]*)(?:([ =])([^\s,]\S*))?,?(.*)$`)
+var flagLine = lazy.Regexp(`^\s*(?:-\w(?: [^\s,-]+)?, *)?(--?[a-zA-Z][\w.-]*)(?:([ =])([^\s,]\S*))?,?(.*)$`)
 
 // escapes matches the escape sequences of a terminal.
-var escapes = regexp.MustCompile(`\x1b\[[0-9;]*m`)
+var escapes = lazy.Regexp(`\x1b\[[0-9;]*m`)
 
 // flagsIn returns the flags of a help text.
 func flagsIn(help string) (all []helpFlag) {
 	indent := -1 // of the flag whose description may go on
-	for line := range strings.Lines(escapes.ReplaceAllString(help, "")) {
+	for line := range strings.Lines(escapes().ReplaceAllString(help, "")) {
 		line = strings.ReplaceAll(strings.TrimRight(line, " \r\n"), "\t", "    ")
 		depth := len(line) - len(strings.TrimLeft(line, " "))
-		switch m := flagLine.FindStringSubmatch(line); {
+		switch m := flagLine().FindStringSubmatch(line); {
 		case m != nil:
 			all, indent = append(all, helpFlag{name: m[1], glue: m[2], value: m[3], about: m[4]}), depth
 		case indent >= 0 && depth > indent:
@@ -97,11 +98,11 @@ func flagsIn(help string) (all []helpFlag) {
 	return all
 }
 
-var wordInName = regexp.MustCompile(`[A-Z]?[a-z0-9]+|[A-Z]+`)
+var wordInName = lazy.Regexp(`[A-Z]?[a-z0-9]+|[A-Z]+`)
 
 // words returns the name in lower case, with hyphens: -raftAddr becomes raft-addr.
 func (f helpFlag) words() string {
-	return strings.ToLower(strings.Join(wordInName.FindAllString(f.name, -1), "-"))
+	return strings.ToLower(strings.Join(wordInName().FindAllString(f.name, -1), "-"))
 }
 
 // is reports whether the words of the name match a pattern completely.

@@ -3,8 +3,9 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // next returns the commands that the user probably needs after schism init. They work as they are.
@@ -41,11 +42,11 @@ func (s *starter) password(dir string) []string {
 	return []string{fmt.Sprintf(`export %s="$(%s | sed -n 's/^ *%[1]s: //p' | head -n 1 | tr -d '"')"`, name, config)}
 }
 
-var plainWord = regexp.MustCompile(`^[\w./:=@%+,-]+$`)
+var plainWord = lazy.Regexp(`^[\w./:=@%+,-]+$`)
 
 // inShell quotes a word for a shell, if it needs that.
 func inShell(word string) string {
-	if plainWord.MatchString(word) {
+	if plainWord().MatchString(word) {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"

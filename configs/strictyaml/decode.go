@@ -13,11 +13,12 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/lazy"
 )
 
 // MaxBytes bounds a file. A scenario has a few kilobytes.
@@ -124,7 +125,7 @@ func (d *Document) add(line, column int, hint, message string) {
 	d.errs = append(d.errs, &Error{File: d.file, Line: line, Column: column, Message: message, Hint: hint})
 }
 
-var yamlLine = regexp.MustCompile(`line (\d+): `)
+var yamlLine = lazy.Regexp(`line (\d+): `)
 
 func (d *Document) parse(data []byte) {
 	dec := yaml.NewDecoder(bytes.NewReader(data))
@@ -154,7 +155,7 @@ func (d *Document) syntax(data []byte, err error) {
 		return
 	}
 	message, line := strings.TrimPrefix(err.Error(), "yaml: "), 1
-	if m := yamlLine.FindStringSubmatch(message); m != nil {
+	if m := yamlLine().FindStringSubmatch(message); m != nil {
 		line, _ = strconv.Atoi(m[1])
 		message = strings.Replace(message, m[0], "", 1)
 	}

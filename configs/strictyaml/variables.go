@@ -3,17 +3,18 @@ package strictyaml
 import (
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/lazy"
 )
 
 // variable matches ${NAME}, and $${, which stands for ${.
-var variable = regexp.MustCompile(`\$\$\{|\$\{[A-Za-z_][A-Za-z0-9_]*\}`)
+var variable = lazy.Regexp(`\$\$\{|\$\{[A-Za-z_][A-Za-z0-9_]*\}`)
 
 // expanded has the values that Expand has inserted.
 var expanded struct {
@@ -26,7 +27,7 @@ var expanded struct {
 // keeps its texts as they are written, and expands them only where it uses them, so that no value
 // gets into a file. A variable that is not set stays as it is: CheckVariables has reported it.
 func Expand(text string) string {
-	return variable.ReplaceAllStringFunc(text, func(found string) string {
+	return variable().ReplaceAllStringFunc(text, func(found string) string {
 		name, ok := variableName(found)
 		if !ok {
 			return "${"
@@ -83,7 +84,7 @@ func Mask(text string) string {
 
 // CanMask reports whether all variables in a text are set. Mask then replaces their values.
 func CanMask(text string) bool {
-	return !slices.ContainsFunc(variable.FindAllString(text, -1), func(found string) bool {
+	return !slices.ContainsFunc(variable().FindAllString(text, -1), func(found string) bool {
 		return Expand(found) == found
 	})
 }
@@ -131,7 +132,7 @@ func (d *Document) checkVariables(n *yaml.Node) {
 // CheckText reports environment variables in a text that are not set. The text belongs to n.
 func (d *Document) CheckText(n *yaml.Node, text string) {
 	reported := make(map[string]bool)
-	for _, found := range variable.FindAllString(text, -1) {
+	for _, found := range variable().FindAllString(text, -1) {
 		name, ok := variableName(found)
 		if _, set := os.LookupEnv(name); ok && !set && !reported[name] {
 			reported[name] = true

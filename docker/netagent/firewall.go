@@ -8,11 +8,12 @@ import (
 	"net"
 	"net/netip"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"schism/internal/lazy"
 )
 
 // chain is the only chain that the agent changes. Docker has its own rules in the same namespace
@@ -177,7 +178,7 @@ func (f *iptables) restore(rules ...string) error {
 
 // countedRule matches a line of iptables-save -c, such as [12:720] -A SCHISM-IN -s 172.18.0.3/32 -j
 // DROP with an optional match before -j.
-var countedRule = regexp.MustCompile(`(?m)^\[(\d+):\d+\] -A ` + chain + ` -s ([0-9.]+)/32 (?:-m .*)?-j DROP$`)
+var countedRule = lazy.Regexp(`(?m)^\[(\d+):\d+\] -A ` + chain + ` -s ([0-9.]+)/32 (?:-m .*)?-j DROP$`)
 
 func (f *iptables) dropped() (map[netip.Addr]uint64, error) {
 	saved, err := f.run("", "iptables-save", "-c", "-t", "filter")
@@ -188,7 +189,7 @@ func (f *iptables) dropped() (map[netip.Addr]uint64, error) {
 	for source, packets := range f.past {
 		sum[source] = packets
 	}
-	for _, match := range countedRule.FindAllStringSubmatch(saved, -1) {
+	for _, match := range countedRule().FindAllStringSubmatch(saved, -1) {
 		packets, err := strconv.ParseUint(match[1], 10, 64)
 		if err != nil {
 			return nil, fmt.Errorf("iptables-save: counter %q: %w", match[1], err)

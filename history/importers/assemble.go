@@ -5,11 +5,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // assembler turns the events of another tool into a history.
@@ -114,14 +114,14 @@ func inEvent(text []byte, events []event, err error) error {
 }
 
 // neighbours matches the border between two events.
-var neighbours = regexp.MustCompile(`\}\s*,?\s*[{#]`)
+var neighbours = lazy.Regexp(`\}\s*,?\s*[{#]`)
 
 // place names the line of an offset. If the line has several events, it also names the event,
 // counted from 0.
 func place(text []byte, events []event, at int) string {
 	line := fmt.Sprintf("line %d", lineOf(text, at))
 	begin := bytes.LastIndexByte(text[:min(at, len(text))], '\n') + 1
-	if !neighbours.Match(firstLine(text[begin:])) {
+	if !neighbours().Match(firstLine(text[begin:])) {
 		return line
 	}
 	number := -1

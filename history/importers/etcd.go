@@ -11,10 +11,10 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // This file reads the reports of etcd's robustness tests, from release 3.6 on. Each request becomes
@@ -58,10 +58,10 @@ func Open(path string) (io.ReadCloser, error) {
 	return io.NopCloser(bytes.NewReader(all)), nil
 }
 
-var etcdInput = regexp.MustCompile(
+var etcdInput = lazy.Regexp(
 	`^[\s\[]*\{\s*"Client[Ii][dD]":\s*\d+,\s*"Input":\s*\{\s*"Type":\s*"\w+",\s*"(Range|Txn|Lease\w+)":`)
 
-func isEtcd(head []byte) bool { return etcdInput.Match(head) }
+func isEtcd(head []byte) bool { return etcdInput().Match(head) }
 
 type etcdOperation struct {
 	ClientID     history.Process

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // In a log, each event has a prefix. Its pattern depends on Jepsen's version, on the test's own
@@ -20,19 +21,19 @@ import (
 // Each of these layouts matches a line with an event. Its group is the beginning of the event.
 var (
 	// bare is Jepsen's history.txt, which has no prefixes.
-	bare = regexp.MustCompile(`^((?:\d+|:nemesis)\s+:)`)
+	bare = lazy.Regexp(`^((?:\d+|:nemesis)\s+:)`)
 	// byLogger has the name of Jepsen's logger at the end of the prefix. That also logs other things.
-	byLogger = regexp.MustCompile(`jepsen\.(?:util|print)(?::\d+|\x1b\[[\d;]*m|\W)*?\s((?:\d+|:nemesis)\s+:)`)
+	byLogger = lazy.Regexp(`jepsen\.(?:util|print)(?::\d+|\x1b\[[\d;]*m|\W)*?\s((?:\d+|:nemesis)\s+:)`)
 	// byType has any other prefix.
-	byType = regexp.MustCompile(`\s((?:\d+|:nemesis)\s+:(?:invoke|ok|fail|info)\s+:)`)
+	byType = lazy.Regexp(`\s((?:\d+|:nemesis)\s+:(?:invoke|ok|fail|info)\s+:)`)
 )
 
 // logHead matches the prefix of any message: a level, and then the name of a logger.
-var logHead = regexp.MustCompile(`(?:TRACE|DEBUG|INFO|WARN|ERROR|FATAL)` +
+var logHead = lazy.Regexp(`(?:TRACE|DEBUG|INFO|WARN|ERROR|FATAL)` +
 	`(?:\s+(?:\[[^\]]*\]\s+)?[\w$-]+(?: -|:)\s|\b.*?[a-z]\.[a-z][\w.$-]*[^\w.$-])`)
 
 // tornEvent matches what is left of an event that has lost its beginning.
-var tornEvent = regexp.MustCompile(`:(?:invoke|ok|fail|info)\t`)
+var tornEvent = lazy.Regexp(`:(?:invoke|ok|fail|info)\t`)
 
 // maxHead limits the beginning of a line in bytes. No real one is longer.
 const maxHead = 300
@@ -41,10 +42,10 @@ func headOf(line []byte) []byte { return line[:min(len(line), maxHead)] }
 
 // layoutOf returns the layout of the events in a text, or nil if it has none.
 func layoutOf(text []byte) *regexp.Regexp {
-	if bare.Match(headOf(bytes.TrimLeft(text, blank))) {
-		return bare
+	if bare().Match(headOf(bytes.TrimLeft(text, blank))) {
+		return bare()
 	}
-	for _, layout := range []*regexp.Regexp{byLogger, byType} {
+	for _, layout := range []*regexp.Regexp{byLogger(), byType()} {
 		for line := range bytes.Lines(text) {
 			if layout.Match(headOf(line)) {
 				return layout
@@ -73,10 +74,10 @@ func readJepsenLog(in io.Reader, m Model) (*Import, error) {
 	layout := layoutOf(text)
 	var all []event
 	others := 0
-	foreign := layout != nil && layout != bare // build tools print lines before the log begins
-	reason := -1                               // where the last event's error begins, if it may go on
+	foreign := layout != nil && layout != bare() // build tools print lines before the log begins
+	reason := -1                                 // where the last event's error begins, if it may go on
 	if layout == nil {
-		layout = byLogger
+		layout = byLogger()
 	}
 	endReason := func(end int) {
 		if reason >= 0 {
@@ -96,12 +97,12 @@ func readJepsenLog(in io.Reader, m Model) (*Import, error) {
 			}
 			all, foreign = append(all, e.fold(false)), false
 		case len(bytes.TrimSpace(line)) == 0:
-		case layout != bare && logHead.Match(headOf(line)):
+		case layout != bare() && logHead().Match(headOf(line)):
 			endReason(start)
 			others, foreign = others+1, true
-		case foreign && (len(all) > 0 || !tornEvent.Match(line)): // a report may quote events
+		case foreign && (len(all) > 0 || !tornEvent().Match(line)): // a report may quote events
 			others++
-		case reason < 0 || tornEvent.Match(line):
+		case reason < 0 || tornEvent().Match(line):
 			return nil, inLine(text, failAt(start, "%.60q is not a line of a Jepsen log", line))
 		}
 		start += len(line) + 1

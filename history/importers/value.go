@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // value converts a form to a value of a history. Checkers compare values as texts. So forms that
@@ -112,8 +112,8 @@ func quote(text string) history.Value {
 }
 
 var (
-	integer  = regexp.MustCompile(`^[+-]?(0|[1-9][0-9]*)N?$`)
-	floating = regexp.MustCompile(`^[+-]?(0|[1-9][0-9]*)(\.[0-9]*)?([eE][+-]?[0-9]+)?$`)
+	integer  = lazy.Regexp(`^[+-]?(0|[1-9][0-9]*)N?$`)
+	floating = lazy.Regexp(`^[+-]?(0|[1-9][0-9]*)(\.[0-9]*)?([eE][+-]?[0-9]+)?$`)
 )
 
 // plainInteger reports whether a token is an integer as JSON spells it. Nearly all are.
@@ -135,13 +135,13 @@ func number(f *form) (history.Value, error) {
 	switch {
 	case plainInteger(f.text):
 		return history.Value(f.text), nil
-	case integer.Match(f.text):
+	case integer().Match(f.text):
 		digits := strings.TrimSuffix(strings.TrimPrefix(string(f.text), "+"), "N")
 		if digits == "-0" {
 			digits = "0"
 		}
 		return history.Value(digits), nil
-	case !floating.Match(f.text):
+	case !floating().Match(f.text):
 		return nil, failAt(f.at, "%.40s: only integers and floating-point numbers are supported", f.text)
 	}
 	n, err := strconv.ParseFloat(string(f.text), 64)

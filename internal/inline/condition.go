@@ -3,13 +3,13 @@ package inline
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
 	"schism/configs/strictyaml"
+	"schism/internal/lazy"
 )
 
 // Conditions describe answers. One of them must hold. In YAML they are a list, or a single one.
@@ -56,25 +56,25 @@ const conditionHint = `write a status: 404, the whole answer: OK, a regular expr
 const endOfTerm = `(?:\s+and\s+|$)`
 
 var (
-	statusTerm  = regexp.MustCompile(`^([1-5](?:\d\d|xx))` + endOfTerm)
-	regexpTerm  = regexp.MustCompile(`^(` + regexpSyntax + `)` + endOfTerm)
-	compareTerm = regexp.MustCompile(`^(` + pathSyntax + `)\s*([=!]=)\s*("(?:[^"\\]|\\.)*"|'[^']*'|\S.*?)` + endOfTerm)
-	onlyPath    = regexp.MustCompile(`^` + pathSyntax + `$`)
+	statusTerm  = lazy.Regexp(`^([1-5](?:\d\d|xx))` + endOfTerm)
+	regexpTerm  = lazy.Regexp(`^(` + regexpSyntax + `)` + endOfTerm)
+	compareTerm = lazy.Regexp(`^(` + pathSyntax + `)\s*([=!]=)\s*("(?:[^"\\]|\\.)*"|'[^']*'|\S.*?)` + endOfTerm)
+	onlyPath    = lazy.Regexp(`^` + pathSyntax + `$`)
 )
 
 func newCondition(source string, http bool) (c condition, err error) {
 	c.source = source
 	for rest := strings.TrimSpace(source); ; {
 		var m []string
-		if m = statusTerm.FindStringSubmatch(rest); m != nil && http && c.status == "" {
+		if m = statusTerm().FindStringSubmatch(rest); m != nil && http && c.status == "" {
 			c.status = m[1]
-		} else if m = regexpTerm.FindStringSubmatch(rest); m != nil {
+		} else if m = regexpTerm().FindStringSubmatch(rest); m != nil {
 			re, err := newRegexp(m[1])
 			if err != nil {
 				return c, err
 			}
 			c.require(true, func(a *answer) bool { return re.MatchString(a.text) })
-		} else if m = compareTerm.FindStringSubmatch(rest); m != nil {
+		} else if m = compareTerm().FindStringSubmatch(rest); m != nil {
 			c.compare(newPath(m[1]), m[2] == "==", m[3])
 		} else if rest != "" && strings.ContainsAny(rest[:1], "^/.") {
 			return c, fmt.Errorf("%q is not a condition", rest)
@@ -97,7 +97,7 @@ func (c *condition) require(exact bool, term func(*answer) bool) {
 // null, a path or a text. Numbers and strings with the same text are equal.
 func (c *condition) compare(left path, equal bool, right string) {
 	other := func(any) any { return unquote(right) }
-	if onlyPath.MatchString(right) {
+	if onlyPath().MatchString(right) {
 		other = newPath(right).follow
 	}
 	c.require(equal != (right == "null"), func(a *answer) bool {
@@ -153,13 +153,14 @@ func (all conditions) match(a *answer) bool {
 }
 
 // uncertain matches the usual ways to say that an operation may still take effect.
-var uncertain = regexp.MustCompile(`(?i)^50[24]\b|timed? ?-?out|deadline|leadership lost|lost leadership`)
+var uncertain = lazy.Regexp(`(?i)^50[24]\b|timed? ?-?out|deadline|leadership lost|lost leadership`)
 
 // refuse is match for conditions of a refusal. A wide one, such as 5xx or /error/, does not hold
 // for a time-out, unless it names that.
 func (all conditions) refuse(a *answer) bool {
 	for _, c := range all {
-		if c.holds(a) && (!uncertain.MatchString(strconv.Itoa(a.status)+" "+a.text) || uncertain.MatchString(c.source)) {
+		if c.holds(a) &&
+			(!uncertain().MatchString(strconv.Itoa(a.status)+" "+a.text) || uncertain().MatchString(c.source)) {
 			return true
 		}
 	}
@@ -167,7 +168,7 @@ func (all conditions) refuse(a *answer) bool {
 }
 
 // reportsError matches the usual ways to report an error in spite of the status 200.
-var reportsError = regexp.MustCompile(`(?i)^-?err|"err(or)?"\s*:\s*("[^"]|\{\s*")`)
+var reportsError = lazy.Regexp(`(?i)^-?err|"err(or)?"\s*:\s*("[^"]|\{\s*")`)
 
 // prove is match for conditions that make an answer count as a result, from which the checks draw
 // conclusions. An error page must not become one by chance: `absent: ""` does not hold for an empty
@@ -176,7 +177,7 @@ func (all conditions) prove(a *answer) bool {
 	for _, c := range all {
 		switch {
 		case !a.succeeded() && c.status == "":
-		case a.succeeded() && !c.exact && reportsError.MatchString(a.text):
+		case a.succeeded() && !c.exact && reportsError().MatchString(a.text):
 		case c.holds(a):
 			return true
 		}

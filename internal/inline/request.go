@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/configs/strictyaml"
+	"schism/internal/lazy"
 )
 
 // Request is the template of an HTTP request or of a line, with the answer that means success.
@@ -51,21 +51,21 @@ func (c *compiler) errorf(field any, hint, format string, args ...any) {
 }
 
 var (
-	methodAndPath = regexp.MustCompile(`^(?:([A-Za-z]+) +)?(/.*)$`)
-	headerName    = regexp.MustCompile(`^[\w-]+$`)
+	methodAndPath = lazy.Regexp(`^(?:([A-Za-z]+) +)?(/.*)$`)
+	headerName    = lazy.Regexp(`^[\w-]+$`)
 )
 
 // request compiles r. headers are those of all requests.
 func (c *compiler) request(r *Request, headers *map[string]string) (q request) {
 	c.http = r.Send == ""
 	q.more, q.ok, q.value = c.conditions(&r.More), c.conditions(&r.OK), c.selector(&r.Value, false)
-	m := methodAndPath.FindStringSubmatch(strings.TrimSpace(r.HTTP))
+	m := methodAndPath().FindStringSubmatch(strings.TrimSpace(r.HTTP))
 	switch {
 	case (r.HTTP == "") == (r.Send == ""):
 		c.errorf(r, `write http: "GET /path", or send: "a line"`, "a request needs either http or send")
 	case !c.http && (r.Body != "" || r.Headers != nil):
 		c.errorf(&r.Send, "remove them, or write http", "a line has no body and no headers")
-	case !c.http && jsonStart.MatchString(r.Send):
+	case !c.http && jsonStart().MatchString(r.Send):
 		q.target = c.text(&r.Send, r.Send, inJSON)
 	case !c.http:
 		q.target = c.text(&r.Send, r.Send, inLine)
@@ -91,7 +91,7 @@ func (c *compiler) content(q *request, r *Request, shared *map[string]string) {
 	for _, headers := range []*map[string]string{shared, &r.Headers} {
 		for _, name := range slices.Sorted(maps.Keys(*headers)) {
 			at, canonical := strictyaml.Entry(headers, name), http.CanonicalHeaderKey(name)
-			if !headerName.MatchString(name) {
+			if !headerName().MatchString(name) {
 				c.errorf(at, "", "%q is not the name of a header", name)
 			}
 			if q.headers[canonical] = c.text(at, (*headers)[name], inHeader); canonical == "Content-Type" {

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // selector finds a value in an answer: `.kvs[0].value | base64`. Each step takes the result of the
@@ -21,8 +23,8 @@ const (
 )
 
 var (
-	firstStep = regexp.MustCompile(`^(` + pathSyntax + `|` + regexpSyntax + `|base64|header [\w-]+)\s*(\|\s*|$)`)
-	pathPart  = regexp.MustCompile(`"[^"]*"|\[-?\d*\]|[^."\[]+`)
+	firstStep = lazy.Regexp(`^(` + pathSyntax + `|` + regexpSyntax + `|base64|header [\w-]+)\s*(\|\s*|$)`)
+	pathPart  = lazy.Regexp(`"[^"]*"|\[-?\d*\]|[^."\[]+`)
 )
 
 const selectorHint = "write a path into JSON: .kvs[0].value, a regular expression: /VALUE (.*)/, header NAME, " +
@@ -31,7 +33,7 @@ const selectorHint = "write a path into JSON: .kvs[0].value, a regular expressio
 // newSelector reads a selector. With all, a regular expression finds the list of all its matches.
 func newSelector(source string, all bool) (s selector, err error) {
 	for rest := strings.TrimSpace(source); rest != ""; {
-		m := firstStep.FindStringSubmatch(rest)
+		m := firstStep().FindStringSubmatch(rest)
 		if m == nil {
 			return nil, fmt.Errorf("%q does not say where a value stands", rest)
 		}
@@ -139,7 +141,7 @@ func scalar(v any) (string, bool) {
 // path leads into JSON. Its parts are names, "names" in quotes, [indexes], and [] for all elements.
 type path []string
 
-func newPath(source string) path { return pathPart.FindAllString(source, -1) }
+func newPath(source string) path { return pathPart().FindAllString(source, -1) }
 
 // find follows the path. A text is read as JSON first.
 func (p path) find(a *answer, v any) any {

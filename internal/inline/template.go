@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"strings"
 	"text/template"
 	"text/template/parse"
 
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
+	"schism/internal/lazy"
 )
 
 // data is what the template of a request can use. A value is a json.Number, a string or nil.
@@ -100,14 +100,14 @@ func prepare(list *parse.ListNode) {
 }
 
 var (
-	templatePrefix = regexp.MustCompile(`^template: text:[\d:]+ (executing "text" at <.*?>: )?`)
-	unknownField   = regexp.MustCompile(`can't evaluate field (\w+) in type .*`)
+	templatePrefix = lazy.Regexp(`^template: text:[\d:]+ (executing "text" at <.*?>: )?`)
+	unknownField   = lazy.Regexp(`can't evaluate field (\w+) in type .*`)
 )
 
 // plain removes the words of text/template from its error.
 func plain(err error) error {
-	text := templatePrefix.ReplaceAllString(err.Error(), "")
-	return errors.New(unknownField.ReplaceAllString(text, "there is no .$1"))
+	text := templatePrefix().ReplaceAllString(err.Error(), "")
+	return errors.New(unknownField().ReplaceAllString(text, "there is no .$1"))
 }
 
 // errNoValue is the error of a template that inserts an absent value where null cannot stand.
@@ -174,8 +174,8 @@ func inQuotes(text string) (inside bool) {
 }
 
 var (
-	jsonStart = regexp.MustCompile(`^\s*(\{\{-? ?(if|with) .*?\}\}\s*)?(\[|"|\{[^{])`)
-	formStart = regexp.MustCompile(`^([\w.-]+|\{\{[^}]*\}\})=`)
+	jsonStart = lazy.Regexp(`^\s*(\{\{-? ?(if|with) .*?\}\}\s*)?(\[|"|\{[^{])`)
+	formStart = lazy.Regexp(`^([\w.-]+|\{\{[^}]*\}\})=`)
 )
 
 // placeOfBody returns the place that a body is, and its content type. Without a given type, the
@@ -188,9 +188,9 @@ func placeOfBody(body, contentType string) (place, string) {
 		return inForm, contentType
 	case given != "":
 		return inText, contentType
-	case jsonStart.MatchString(body):
+	case jsonStart().MatchString(body):
 		return inJSON, "application/json"
-	case formStart.MatchString(body):
+	case formStart().MatchString(body):
 		return inForm, "application/x-www-form-urlencoded"
 	}
 	return inText, "text/plain"

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"schism/internal/lazy"
 )
 
 // Wildcard stands in a kind for all that was masked.
@@ -16,18 +18,18 @@ const Wildcard = "*"
 const longest = 160
 
 var (
-	colour = regexp.MustCompile("\x1b\\[[0-9;]*[A-Za-z]")
-	word   = regexp.MustCompile(`[\pL\pN]+`)
+	colour = lazy.Regexp("\x1b\\[[0-9;]*[A-Za-z]")
+	word   = lazy.Regexp(`[\pL\pN]+`)
 	// wildcards matches masked words with nothing but signs between them, such as a time or a list.
-	wildcards = regexp.MustCompile(`-?\*(?:[^\pL\pN*]*\*)*`)
-	numbered  = regexp.MustCompile(`^(\pL{3,})\d+$`)
+	wildcards = lazy.Regexp(`-?\*(?:[^\pL\pN*]*\*)*`)
+	numbered  = lazy.Regexp(`^(\pL{3,})\d+$`)
 	calendar  = strings.Fields("Mon Tue Wed Thu Fri Sat Sun Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec AM PM")
 )
 
 // Clean returns a line as a terminal shows it: without colours and without its line break.
 func Clean(line string) string {
 	if strings.Contains(line, "\x1b") {
-		line = colour.ReplaceAllString(line, "")
+		line = colour().ReplaceAllString(line, "")
 	}
 	return strings.TrimRight(line, "\r\n")
 }
@@ -45,7 +47,7 @@ func Kind(line string, names ...string) string {
 		}
 		return r
 	}, line)
-	kind := wildcards.ReplaceAllString(word.ReplaceAllStringFunc(line, mask), Wildcard)
+	kind := wildcards().ReplaceAllString(word().ReplaceAllStringFunc(line, mask), Wildcard)
 	if len(kind) > longest {
 		kind = strings.ToValidUTF8(kind[:longest], "") + Wildcard
 	}
@@ -71,7 +73,7 @@ func withoutName(line, name string) string {
 func mask(word string) string {
 	hex := strings.Trim(word, "0123456789abcdefABCDEF") == ""
 	if strings.ContainsFunc(word, unicode.IsNumber) {
-		if m := numbered.FindStringSubmatch(word); m != nil && !hex {
+		if m := numbered().FindStringSubmatch(word); m != nil && !hex {
 			return m[1] + Wildcard // segment12
 		}
 		return Wildcard

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +17,7 @@ import (
 	"schism/checker"
 	"schism/checker/report"
 	"schism/history"
+	"schism/internal/lazy"
 	"schism/run"
 	"schism/scenario"
 )
@@ -57,12 +57,12 @@ func (p *Pack) describe(s *scenario.Scenario, result *checker.Result, n *needed)
 	return errors.Join(os.WriteFile(p.path("README.md"), []byte(readme), 0o644), p.list())
 }
 
-var variable = regexp.MustCompile(`\$?\$\{(\w+)\}`)
+var variable = lazy.Regexp(`\$?\$\{(\w+)\}`)
 
 // variables returns a paragraph about the environment variables of a scenario, or "".
 func variables(scenario []byte) string {
 	var names []string
-	for _, m := range variable.FindAllStringSubmatch(string(scenario), -1) {
+	for _, m := range variable().FindAllStringSubmatch(string(scenario), -1) {
 		if !strings.HasPrefix(m[0], "$$") && m[1] != "PWD" && !slices.Contains(names, m[1]) {
 			names = append(names, m[1])
 		}

@@ -5,13 +5,13 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
 	"schism/clients/exec"
+	"schism/internal/lazy"
 	"schism/scenario"
 	"schism/systems/commands"
 	"schism/systems/compose"
@@ -147,7 +147,7 @@ var projectFiles = map[string][]string{
 // turn. Its folder is mostly that of the scenario, which may have anything else.
 func (n *needed) client(node *yaml.Node, program *exec.Driver, more []string) {
 	var own []string
-	for _, word := range pathWord.FindAllString(program.Exec.String(), -1) {
+	for _, word := range pathWord().FindAllString(program.Exec.String(), -1) {
 		for _, name := range append(projectFiles[word], word) {
 			if file := filepath.Join(program.Dir, name); !filepath.IsAbs(name) && exists(file) {
 				own = append(own, file)
@@ -179,22 +179,22 @@ func (n *needed) arguments(nodes ...*yaml.Node) {
 }
 
 var (
-	pathWord     = regexp.MustCompile(`[\pL\pN_./+-]+`)
-	absolutePath = regexp.MustCompile(`(?:^|[\s"'=,\[])(/[\pL\pN_./+-]+)`)
-	imported     = regexp.MustCompile(`(?:\b(?:import|from|mod) +|["']\./)(\w+)`)
-	plainName    = regexp.MustCompile(`[^\w.-]`)
-	ofSystem     = regexp.MustCompile(`^/(bin|dev|etc|lib\w*|opt|proc|run|sbin|sys|usr|var/(lib|run))(/|$)`)
+	pathWord     = lazy.Regexp(`[\pL\pN_./+-]+`)
+	absolutePath = lazy.Regexp(`(?:^|[\s"'=,\[])(/[\pL\pN_./+-]+)`)
+	imported     = lazy.Regexp(`(?:\b(?:import|from|mod) +|["']\./)(\w+)`)
+	plainName    = lazy.Regexp(`[^\w.-]`)
+	ofSystem     = lazy.Regexp(`^/(bin|dev|etc|lib\w*|opt|proc|run|sbin|sys|usr|var/(lib|run))(/|$)`)
 )
 
 func absolutePaths(text string) (all []string) {
-	for _, m := range absolutePath.FindAllStringSubmatch(text, -1) {
+	for _, m := range absolutePath().FindAllStringSubmatch(text, -1) {
 		all = append(all, m[1])
 	}
 	return all
 }
 
 // isPrivate reports whether a path is one of the sender's own, and not of the operating system.
-func isPrivate(path string) bool { return !ofSystem.MatchString(path) }
+func isPrivate(path string) bool { return !ofSystem().MatchString(path) }
 
 func exists(path string) bool {
 	_, err := os.Stat(path)
@@ -218,12 +218,12 @@ func mentioned(files []string) []string {
 			continue
 		}
 		folder := filepath.Dir(files[i])
-		for _, word := range pathWord.FindAllString(string(text), -1) {
+		for _, word := range pathWord().FindAllString(string(text), -1) {
 			if !filepath.IsAbs(word) && strings.Contains(word, ".") {
 				add(filepath.Join(folder, word), false)
 			}
 		}
-		for _, m := range imported.FindAllStringSubmatch(string(text), -1) {
+		for _, m := range imported().FindAllStringSubmatch(string(text), -1) {
 			add(filepath.Join(folder, m[1]+filepath.Ext(files[i])), false)
 			if module := filepath.Join(folder, m[1]); exists(filepath.Join(module, "__init__.py")) {
 				add(module, true)

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/moby/patternmatcher/ignorefile"
 
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // needed are the files of this machine that a scenario needs, with their places in a pack.
@@ -152,7 +152,7 @@ func dockerignore(folder string) func(name string) bool {
 }
 
 // mayBeSecret matches the names of files that often have passwords or keys.
-var mayBeSecret = regexp.MustCompile(`(?i)(^|[./_-])(env|key|secrets?|passwords?|credentials|id_\w+)($|[./_-])`)
+var mayBeSecret = lazy.Regexp(`(?i)(^|[./_-])(env|key|secrets?|passwords?|credentials|id_\w+)($|[./_-])`)
 
 // copyNeeded copies the scenario and its files. It cannot change those, so it warns of what they
 // give away.
@@ -160,7 +160,7 @@ func (p *Pack) copyNeeded(n *needed) error {
 	errs := []error{os.WriteFile(p.dir.Scenario(), n.scenario, 0o644)}
 	for _, name := range slices.Sorted(maps.Keys(n.files)) {
 		errs = append(errs, p.copyFile(name, n.files[name]))
-		if mayBeSecret.MatchString(name) {
+		if mayBeSecret().MatchString(name) {
 			p.Warnings = append(p.Warnings, name+" may have passwords or keys: look at it before you send the pack")
 		}
 	}

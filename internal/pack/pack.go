@@ -89,7 +89,7 @@ func Make(dir history.RunDir, o Options) (_ *Pack, err error) {
 func nameOf(s *scenario.Scenario, r *checker.Result) string {
 	what := r.Verdict.String()
 	if len(r.Anomalies) > 0 {
-		what = plainName.ReplaceAllString(r.Anomalies[0].Name, "-")
+		what = plainName().ReplaceAllString(r.Anomalies[0].Name, "-")
 	}
 	if strings.Contains(s.Name, what) {
 		return s.Name

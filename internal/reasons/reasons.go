@@ -5,12 +5,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // Count counts reasons. The zero value is empty. It is not safe for concurrent use.
@@ -64,10 +64,10 @@ func groups(times map[answer]int) []group {
 }
 
 // refusal matches what healthy nodes answer when they do not lead. It only orders reasons.
-var refusal = regexp.MustCompile(`(?i)not[ _-]?(the |a )?(leader|master|primary)|redirect|\bmoved\b|read[ _-]?only`)
+var refusal = lazy.Regexp(`(?i)not[ _-]?(the |a )?(leader|master|primary)|redirect|\bmoved\b|read[ _-]?only`)
 
 func (g group) routine() bool {
-	return history.Served(history.Fail, g.example) || refusal.MatchString(g.example)
+	return history.Served(history.Fail, g.example) || refusal().MatchString(g.example)
 }
 
 func words(groups []group, width int) string {
@@ -131,22 +131,22 @@ func (c *Count) ByNode() string {
 }
 
 // varying matches an address, or words with digits and the punctuation between them.
-var varying = regexp.MustCompile(`[\w.-]+:\d+\b|-?\w*\d\w*([.:-]+\w*\d\w*)*`)
+var varying = lazy.Regexp(`[\w.-]+:\d+\b|-?\w*\d\w*([.:-]+\w*\d\w*)*`)
 
 // Shape returns the same text for texts that differ only in numbers and addresses.
-func Shape(text string) string { return varying.ReplaceAllString(text, "#") }
+func Shape(text string) string { return varying().ReplaceAllString(text, "#") }
 
-var word = regexp.MustCompile(`\w+`)
+var word = lazy.Regexp(`\w+`)
 
 // withoutKey replaces the key by a number. A key such as x is also a part of other words.
 func withoutKey(text, key string) string {
 	switch {
 	case key == "":
 		return text
-	case word.FindString(key) != key:
+	case word().FindString(key) != key:
 		return strings.ReplaceAll(text, key, "0")
 	}
-	return word.ReplaceAllStringFunc(text, func(w string) string {
+	return word().ReplaceAllStringFunc(text, func(w string) string {
 		if w == key {
 			return "0"
 		}

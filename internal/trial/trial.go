@@ -8,11 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"time"
 
 	"schism/history"
+	"schism/internal/lazy"
 	"schism/workload"
 )
 
@@ -47,10 +47,10 @@ func (t Trial) Judge(a workload.Answer) error {
 // Key returns the key of trials that begin now.
 func Key(now time.Time) string { return fmt.Sprintf("k%d", now.UnixMilli()) }
 
-var keys = regexp.MustCompile(`^k\d{13}a?$`)
+var keys = lazy.Regexp(`^k\d{13}a?$`)
 
 // IsKey reports whether trials use keys like this one. Workloads do not.
-func IsKey(key string) bool { return keys.MatchString(key) }
+func IsKey(key string) bool { return keys().MatchString(key) }
 
 // All has each operation of the workload at least once, and uses this queue if it needs one. Keys
 // and values depend on the time, because clients often get the first use of a key wrong.

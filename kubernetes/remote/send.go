@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"schism/internal/lazy"
 	"schism/internal/waiting"
 	"schism/kubernetes"
 )
@@ -133,7 +133,7 @@ func (k kubectl) awaitPod(ctx context.Context, id string) error {
 }
 
 // variable is the name of an environment variable in a scenario: see strictyaml.Expand.
-var variable = regexp.MustCompile(`\$\{([A-Za-z_][A-Za-z0-9_]*)\}`)
+var variable = lazy.Regexp(`\$\{([A-Za-z_][A-Za-z0-9_]*)\}`)
 
 // upload sends the order and the programs to the run's pod.
 func (r Run) upload(ctx context.Context, k kubectl, architectures []string) error {
@@ -150,7 +150,7 @@ func (r Run) upload(ctx context.Context, k kubectl, architectures []string) erro
 		order.Path = append(order.Path, filepath.Dir(p.To))
 	}
 	order.Path = slices.Compact(order.Path)
-	for _, found := range variable.FindAllSubmatch(r.Scenario, -1) {
+	for _, found := range variable().FindAllSubmatch(r.Scenario, -1) {
 		if value, set := os.LookupEnv(string(found[1])); set {
 			order.Env = append(order.Env, string(found[1])+"="+value)
 		}

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
+	"schism/internal/lazy"
 	"schism/nemesis"
 )
 
@@ -147,13 +147,13 @@ func (e *episode) lasting(fault string) string {
 	return "{" + fault + ", for: " + e.spend(beats) + "}"
 }
 
-var choice = regexp.MustCompile(`\$\(([^()]*)\)`)
+var choice = lazy.Regexp(`\$\(([^()]*)\)`)
 
 // fault writes a fault of some nodes, with a random strength.
 func (e *episode) fault(kind nemesis.Kind, nodes nemesis.Selector) string {
 	text := kind.Name + ": " + kind.Form.Text
-	for choice.MatchString(text) { // inner ones first
-		text = choice.ReplaceAllStringFunc(text, func(choice string) string {
+	for choice().MatchString(text) { // inner ones first
+		text = choice().ReplaceAllStringFunc(text, func(choice string) string {
 			return pick(e.random, strings.Split(choice[len("$("):len(choice)-1], "|"))
 		})
 	}

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/lazy"
 	"schism/scenario"
 )
 
@@ -172,10 +172,10 @@ func (h *hunt) read(f *Finding) (*small, error) {
 		return nil, err
 	}
 	s, err := scenario.Parse(h.base.Path, text)
-	return &small{s, text[len(heading.Find(text)):]}, err
+	return &small{s, text[len(heading().Find(text)):]}, err
 }
 
-var heading = regexp.MustCompile(`^(#.*\n)*`)
+var heading = lazy.Regexp(`^(#.*\n)*`)
 
 // writeFirst writes the scenario of the first run of a finding.
 func (h *hunt) writeFirst(f *Finding) {

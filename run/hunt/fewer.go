@@ -2,13 +2,13 @@ package hunt
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"gopkg.in/yaml.v3"
 
+	"schism/internal/lazy"
 	"schism/nemesis"
 	"schism/scenario"
 )
@@ -194,13 +194,13 @@ func hollow(step *yaml.Node) {
 	}
 }
 
-var selector = regexp.MustCompile(
+var selector = lazy.Regexp(
 	`\b(nodes of \w+|(\w+-)?leader\b|followers\b|one(-follower)?\b|minority\b|majority\b|all\b|random\(\d+\)|` +
 		`n\d+\b)`)
 
 // selectorIn returns the first selector of a fault, or "".
 func selectorIn(n *yaml.Node) string {
-	found := selector.FindString(n.Value)
+	found := selector().FindString(n.Value)
 	for _, child := range n.Content {
 		found = cmp.Or(found, selectorIn(child))
 	}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/inline"
+	"schism/internal/lazy"
 	"schism/systems"
 )
 
@@ -219,7 +219,7 @@ func Run(ctx context.Context, n cluster.Node, c templates.Command) (output strin
 		return "", nil // its template has no command for this node
 	}
 	output, err = n.Exec(ctx, args)
-	if err != nil && noProgram.MatchString(err.Error()) {
+	if err != nil && noProgram().MatchString(err.Error()) {
 		err = fmt.Errorf("%w (%w: a relative path starts at the scenario; in containers, a binary has only "+
 			"the programs of cluster.tools)", err, cluster.ErrNoProgram)
 	}
@@ -227,5 +227,5 @@ func Run(ctx context.Context, n cluster.Node, c templates.Command) (output strin
 }
 
 // noProgram matches how Go, shells and container engines report a program that they cannot start.
-var noProgram = regexp.MustCompile(`(?i)(: exec: "|: fork/exec |: exit status 12[67]: ).*` +
+var noProgram = lazy.Regexp(`(?i)(: exec: "|: fork/exec |: exit status 12[67]: ).*` +
 	`(not found|no such file|permission denied|exec format error)`)

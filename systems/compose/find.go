@@ -5,11 +5,12 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"schism/internal/lazy"
 )
 
 // Found is what a compose file shows about the replicated system in it.
@@ -50,7 +51,7 @@ type group struct {
 // Find looks for the replicated system in a compose file, or in manifests of Kubernetes: what keeps
 // running and holds data. It prefers systems that it knows, and then those with several nodes.
 func Find(ctx context.Context, file string) (*Found, error) {
-	if text, err := os.ReadFile(file); err == nil && manifest.Match(text) && !services.Match(text) {
+	if text, err := os.ReadFile(file); err == nil && manifest().Match(text) && !services().Match(text) {
 		return findInManifests(file, text)
 	}
 	project, err := load(ctx, file, nil)
@@ -72,7 +73,7 @@ func Find(ctx context.Context, file string) (*Found, error) {
 	return f, nil
 }
 
-var services = regexp.MustCompile(`(?m)^services\s*:`)
+var services = lazy.Regexp(`(?m)^services\s*:`)
 
 func findIn(project *types.Project, file string) *Found {
 	members := make(map[string]member)

@@ -2,15 +2,16 @@ package compose
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"schism/internal/lazy"
 )
 
 // arbiters finds the members of a MongoDB replica set that only vote, where a command sets it up.
-var arbiters = regexp.MustCompile(`\{[^{}]*arbiterOnly[^{}]*\}|addArb\([^)]*\)`)
+var arbiters = lazy.Regexp(`\{[^{}]*arbiterOnly[^{}]*\}|addArb\([^)]*\)`)
 
 func findArbiters(project *types.Project, members map[string]member) {
 	var text strings.Builder
@@ -22,7 +23,7 @@ func findArbiters(project *types.Project, members map[string]member) {
 			fmt.Fprintln(&text, strings.Join(s.HealthCheck.Test, " "))
 		}
 	}
-	for _, found := range arbiters.FindAllString(text.String(), -1) {
+	for _, found := range arbiters().FindAllString(text.String(), -1) {
 		host := strings.FieldsFunc(found, func(r rune) bool { return strings.ContainsRune(` "':,(){}\`, r) })
 		for name, m := range members {
 			if slices.Contains(host, name) || slices.Contains(host, project.Services[name].ContainerName) {

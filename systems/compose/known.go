@@ -3,8 +3,9 @@ package compose
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // System is a database or broker that people run with compose files.
@@ -132,10 +133,10 @@ func ofProgram(program string) (found *System, tool bool) {
 
 func hasWord(list, word string) bool { return strings.Contains(" "+list+" ", " "+word+" ") }
 
-var separators = regexp.MustCompile(`[^a-z0-9]+`)
+var separators = lazy.Regexp(`[^a-z0-9]+`)
 
 // hasWords reports whether a name such as My_redis-2 consists of words, and some of them are these.
 func hasWords(name, words string) bool {
-	normal := func(text string) string { return "-" + separators.ReplaceAllString(strings.ToLower(text), "-") + "-" }
+	normal := func(text string) string { return "-" + separators().ReplaceAllString(strings.ToLower(text), "-") + "-" }
 	return strings.Contains(normal(name), normal(words))
 }

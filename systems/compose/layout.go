@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"schism/internal/lazy"
 )
 
 // part is the job of a service that does only a part of what its system does.
@@ -20,7 +21,7 @@ const (
 	back       // it holds data of its own, and serves no clients
 )
 
-var roleVariable = regexp.MustCompile(`(?i)(roles?|mode)$`)
+var roleVariable = lazy.Regexp(`(?i)(roles?|mode)$`)
 
 // partOf looks for the words of a system's parts in the image, the command and the variables.
 func partOf(s types.ServiceConfig, system *System, image string, line []string) part {
@@ -34,7 +35,7 @@ func partOf(s types.ServiceConfig, system *System, image string, line []string) 
 		}
 	}
 	for name, value := range s.Environment {
-		if value != nil && roleVariable.MatchString(name) {
+		if value != nil && roleVariable().MatchString(name) {
 			words = append(words, strings.Trim(*value, "[] "))
 		}
 	}
@@ -50,7 +51,7 @@ func partOf(s types.ServiceConfig, system *System, image string, line []string) 
 	return whole
 }
 
-var replicaSet = regexp.MustCompile(`(?:--replSet|REPLICA_SET_NAME)[= ]["']?([\w-]+)`)
+var replicaSet = lazy.Regexp(`(?:--replSet|REPLICA_SET_NAME)[= ]["']?([\w-]+)`)
 
 // findLayout adds the parts of the system to the nodes.
 func (f *Found) findLayout(project *types.Project, members map[string]member) {
@@ -71,7 +72,7 @@ func (f *Found) findLayout(project *types.Project, members map[string]member) {
 	for _, names := range [][]string{parts[back], f.Nodes} {
 		sets := make(map[string][]string)
 		for _, name := range names {
-			set := fmt.Sprint(replicaSet.FindStringSubmatch(settings(project.Services[name], nil)))
+			set := fmt.Sprint(replicaSet().FindStringSubmatch(settings(project.Services[name], nil)))
 			sets[set] = append(sets[set], name)
 		}
 		for _, set := range slices.Sorted(maps.Keys(sets)) {
@@ -81,17 +82,17 @@ func (f *Found) findLayout(project *types.Project, members map[string]member) {
 	f.Nodes = slices.Concat(parts[front], parts[back], f.Nodes)
 }
 
-var plainWord = regexp.MustCompile(`^[a-z]+$`)
+var plainWord = lazy.Regexp(`^[a-z]+$`)
 
 // jobOf returns the last word in front of the flags of a command, such as bookie in "bin/pulsar
 // bookie". It is empty if that is only the server of a known system.
 func jobOf(line []string) (job string) {
-	script := parts.Split(strings.TrimRight(strings.Join(line, " "), "; \n"), -1)
+	script := parts().Split(strings.TrimRight(strings.Join(line, " "), "; \n"), -1)
 	for word := range strings.FieldsSeq(script[len(script)-1]) {
 		name := path.Base(word)
 		switch system, _ := ofProgram(name); {
 		case system != nil || hasWord(shells+" "+wrappers+" -c", name):
-		case plainWord.MatchString(name):
+		case plainWord().MatchString(name):
 			job = name
 		default:
 			return job

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"schism/internal/lazy"
 )
 
 // Login is how a driver logs in, as the settings of the nodes say.
@@ -36,10 +38,10 @@ var logins = map[string]variables{
 	"redis": {password: "REDIS_PASSWORD VALKEY_PASSWORD KEYDB_PASSWORD"},
 }
 
-var requirePass = regexp.MustCompile(`--requirepass\s+["']?([^\s"']+)`)
+var requirePass = lazy.Regexp(`--requirepass\s+["']?([^\s"']+)`)
 
 // ownVariable matches a variable that the node expands when it starts.
-var ownVariable = regexp.MustCompile(`^\$[({]?(\w+)[)}]?$`)
+var ownVariable = lazy.Regexp(`^\$[({]?(\w+)[)}]?$`)
 
 // findLogin looks at all nodes, because some clusters set up only the first one.
 func findLogin(project *types.Project, nodes []string, driver, file string) (l Login) {
@@ -51,7 +53,7 @@ func findLogin(project *types.Project, nodes []string, driver, file string) (l L
 				given[name] = *value
 			}
 		}
-		if found := requirePass.FindStringSubmatch(settings(s, nil)); found != nil && driver == "redis" {
+		if found := requirePass().FindStringSubmatch(settings(s, nil)); found != nil && driver == "redis" {
 			given["--requirepass"] = found[1]
 		}
 	}
@@ -67,7 +69,7 @@ func findLogin(project *types.Project, nodes []string, driver, file string) (l L
 	_, l.Username = first(v.username)
 	_, l.Database = first(v.database)
 	name, password := first(v.password + " --requirepass")
-	if variable := ownVariable.FindStringSubmatch(password); variable != nil && name == "--requirepass" {
+	if variable := ownVariable().FindStringSubmatch(password); variable != nil && name == "--requirepass" {
 		name, password = variable[1], cmp.Or(given[variable[1]], elsewhere)
 	}
 	if driver == "etcd" && password != "" {
@@ -118,7 +120,7 @@ func prepare(project *types.Project, nodes []string, driver string, l Login) (se
 				}
 			}
 		}
-	case driver == "nats" && !jetStream.MatchString(" "+strings.Join(project.Services[nodes[0]].Command, " ")):
+	case driver == "nats" && !jetStream().MatchString(" "+strings.Join(project.Services[nodes[0]].Command, " ")):
 		lacks = "the driver needs JetStream: start each node with -js, -n, --cluster_name and --routes"
 	}
 	return setup, lacks
@@ -141,4 +143,4 @@ func unknownLogin(project *types.Project, nodes []string, driver string, l Login
 }
 
 // jetStream finds the flag that switches JetStream on, or a settings file, which can do so, too.
-var jetStream = regexp.MustCompile(`\s--?(js|jetstream|c|config)\b`)
+var jetStream = lazy.Regexp(`\s--?(js|jetstream|c|config)\b`)

@@ -7,19 +7,20 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/lazy"
 )
 
 // Find reads manifests of Kubernetes as if each pod were a service, so the same knowledge serves
 // both.
 
-var manifest = regexp.MustCompile(`(?m)^apiVersion\s*:|"apiVersion"\s*:`)
+var manifest = lazy.Regexp(`(?m)^apiVersion\s*:|"apiVersion"\s*:`)
 
 // object has what Find reads of any kind of object.
 type object struct {

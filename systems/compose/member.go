@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"schism/internal/lazy"
 )
 
 // member is what the settings of a service tell about it.
@@ -86,8 +88,8 @@ func ofCommand(line []string) (found *System, tool, ok bool) {
 }
 
 var (
-	quoted = regexp.MustCompile(`'[^']*'|"(?:[^"\\]|\\.)*"`)
-	parts  = regexp.MustCompile(`&&|[;&|\n()]`)
+	quoted = lazy.Regexp(`'[^']*'|"(?:[^"\\]|\\.)*"`)
+	parts  = lazy.Regexp(`&&|[;&|\n()]`)
 )
 
 const (
@@ -105,7 +107,7 @@ func programs(line []string) (names []string) {
 		switch _, err := strconv.Atoi(name); {
 		case hasWord(shells, name):
 			script, _, _ := strings.Cut(strings.Join(line[i+1:], " "), "<<") // the rest is input for a program
-			for _, part := range parts.Split(quoted.ReplaceAllString(script, "-"), -1) {
+			for _, part := range parts().Split(quoted().ReplaceAllString(script, "-"), -1) {
 				names = append(names, programs(strings.Fields(part))...)
 			}
 			return names
@@ -135,7 +137,7 @@ func onlyClient(s types.ServiceConfig) bool {
 		func(name string) bool { return s.Environment[name] != nil })
 }
 
-var instruction = regexp.MustCompile(`(?mi)^\s*(ARG|FROM|ENTRYPOINT|CMD)\s+(.+)$`)
+var instruction = lazy.Regexp(`(?mi)^\s*(ARG|FROM|ENTRYPOINT|CMD)\s+(.+)$`)
 
 // buildsFrom reads from a Dockerfile which image it extends, and what it starts.
 func buildsFrom(b *types.BuildConfig) (image string, starts []string) {
@@ -152,7 +154,7 @@ func buildsFrom(b *types.BuildConfig) (image string, starts []string) {
 		text = string(data)
 	}
 	args := make(map[string]string)
-	for _, found := range instruction.FindAllStringSubmatch(text, -1) {
+	for _, found := range instruction().FindAllStringSubmatch(text, -1) {
 		words := strings.Fields(found[2])
 		switch strings.ToUpper(found[1]) {
 		case "ARG":
@@ -195,20 +197,20 @@ const portValue = `(?:=|\s+)["']?(?:[^\s,]*:)?(\d{2,5})\b`
 var (
 	// portSettings find the port in a flag or variable that says where a server listens. Those that
 	// name the protocol of clients come first.
-	portSettings = []*regexp.Regexp{
-		regexp.MustCompile(`\s--(?:sql|kafka)-addr` + portValue),
-		regexp.MustCompile(`(?:\s--?(?:p|port|addr|listen-addr|(?:listen-)?client-urls)` +
+	portSettings = []func() *regexp.Regexp{
+		lazy.Regexp(`\s--(?:sql|kafka)-addr` + portValue),
+		lazy.Regexp(`(?:\s--?(?:p|port|addr|listen-addr|(?:listen-)?client-urls)` +
 			`|\s\w*(?:LISTENERS|LISTEN_CLIENT_URLS|PGPORT))` + portValue),
 	}
 	// otherListener matches a listener in a list that is not for clients on the network of the nodes.
-	otherListener = regexp.MustCompile(`(?i)(?:\w+://(?:localhost|127\.0\.0\.1)|controller://[^\s,:]*):\d+,\s*`)
+	otherListener = lazy.Regexp(`(?i)(?:\w+://(?:localhost|127\.0\.0\.1)|controller://[^\s,:]*):\d+,\s*`)
 )
 
 // choosePort returns the port that the settings of the server name, else the usual one of the
 // system, unless the file names only other ones.
 func choosePort(system *System, named []int, settings string) (port int, unusual bool) {
 	for _, setting := range portSettings {
-		if found := setting.FindStringSubmatch(otherListener.ReplaceAllString(settings, "")); found != nil {
+		if found := setting().FindStringSubmatch(otherListener().ReplaceAllString(settings, "")); found != nil {
 			port, _ := strconv.Atoi(found[1]) // it has only digits
 			if system != nil || slices.Contains(named, port) {
 				return port, false

@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 
 	"schism/clients/jsonhttp"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/lazy"
 	"schism/nemesis"
 )
 
@@ -33,7 +33,7 @@ type member struct {
 }
 
 // declined matches the errors after which a change has no effect.
-var declined = regexp.MustCompile(`unhealthy cluster|not enough started members|too many learner|can only promote|` +
+var declined = lazy.Regexp(`unhealthy cluster|not enough started members|too many learner|can only promote|` +
 	`Peer URLs already exists`)
 
 func (c members) post(ctx context.Context, at cluster.Node, action string, request any) (a answer, err error) {
@@ -41,7 +41,7 @@ func (c members) post(ctx context.Context, at cluster.Node, action string, reque
 	switch status, _, err := jsonhttp.Post(ctx, c.http, url, history.Encode(request), &a); {
 	case err != nil || status == http.StatusOK:
 		return a, err
-	case declined.MatchString(a.Message):
+	case declined().MatchString(a.Message):
 		return a, fmt.Errorf("%w: %s: %s", nemesis.ErrDeclined, at.Name, a.Message)
 	}
 	return a, fmt.Errorf("%s: %s", at.Name, a.Message)

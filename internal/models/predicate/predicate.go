@@ -10,13 +10,13 @@ package predicate
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"schism/checker"
 	"schism/checker/txn"
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // At returns the checker for a level of isolation.
@@ -46,7 +46,7 @@ func (c check) Check(ctx context.Context, h *history.History) checker.Check {
 	item, phantom := checker.KindOf(checker.G2Item), checker.KindOf(checker.G2)
 	for i := range result.Anomalies {
 		a := &result.Anomalies[i]
-		a.Message = missed.ReplaceAllString(a.Message, "read $1 without the row $2, which $3 inserted")
+		a.Message = missed().ReplaceAllString(a.Message, "read $1 without the row $2, which $3 inserted")
 		if a.Key = t.condition(a.Key); a.Name == item.Name {
 			a.Name, a.Message = phantom.Name, strings.Replace(a.Message, item.Title, phantom.Title, 1)
 		}
@@ -74,7 +74,7 @@ type table struct {
 var present = history.Value("1")
 
 // missed matches what a message about registers says of a row that a read did not return.
-var missed = regexp.MustCompile(`read (\S+)\[(\S+)\] = nil, without (T\d+)'s write of 1`)
+var missed = lazy.Regexp(`read (\S+)\[(\S+)\] = nil, without (T\d+)'s write of 1`)
 
 func register(condition string, row history.Value) string {
 	return condition + "[" + history.Text(row) + "]"

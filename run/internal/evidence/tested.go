@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +16,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/lazy"
 )
 
 // Tested returns what the nodes run. It leaves out what it cannot learn: no run fails for that.
@@ -83,9 +83,9 @@ func readBinary(path string) (b binary) {
 
 // A program reports its version as "etcd-version":"3.5.21", or as "starting PostgreSQL 15.4".
 var (
-	version = regexp.MustCompile(`(?i)(?:((?:\w+[ ._-])?version)\W{1,4}|starting ([\w-]+) )v?(\d+\.\d+(?:[.+-]?\w+)*)`)
+	version = lazy.Regexp(`(?i)(?:((?:\w+[ ._-])?version)\W{1,4}|starting ([\w-]+) )v?(\d+\.\d+(?:[.+-]?\w+)*)`)
 	// ofOthers matches the versions of things that the program only uses.
-	ofOthers = regexp.MustCompile(`(?i)^(go|java|jvm|python|rustc|os|kernel|linux|tls|ssl|openssl|http|protocol|api|` +
+	ofOthers = lazy.Regexp(`(?i)^(go|java|jvm|python|rustc|os|kernel|linux|tls|ssl|openssl|http|protocol|api|` +
 		`config|format|schema|min|max|client)[ ._-]`)
 )
 
@@ -98,8 +98,8 @@ func loggedVersion(path string, offset int64) string {
 	}
 	defer file.Close()
 	start, _ := io.ReadAll(io.NewSectionReader(file, offset, 64<<10))
-	for _, m := range version.FindAllStringSubmatch(string(start), -1) {
-		if !ofOthers.MatchString(m[1]) && !isAddress(m[3]) {
+	for _, m := range version().FindAllStringSubmatch(string(start), -1) {
+		if !ofOthers().MatchString(m[1]) && !isAddress(m[3]) {
 			return m[1] + m[2] + " " + m[3]
 		}
 	}
