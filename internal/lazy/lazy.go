@@ -9,10 +9,10 @@ import (
 )
 
 // Regexp is regexp.MustCompile for a variable of a package: it compiles the pattern at its first
-// use. A test binary compiles it at once, so that a wrong pattern fails every test of its package.
+// use. Under `go test` it compiles at once, so that a wrong pattern fails the tests of its package.
 func Regexp(pattern string) func() *regexp.Regexp {
 	compiled := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
-	if len(os.Args) > 0 && strings.HasSuffix(os.Args[0], ".test") {
+	if len(os.Args) > 1 && strings.HasPrefix(os.Args[1], "-test.") { // not in a helper that a test starts
 		compiled()
 	}
 	return compiled
