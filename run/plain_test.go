@@ -9,7 +9,8 @@ import (
 // A system that implements only what is required is tested like any other: schism cannot see who
 // leads, or the state of a node. Each key is read at the end of the run.
 func TestRun_SystemWithoutAbilities(t *testing.T) {
-	const cut = "nemesis=[{at: 1s, for: 1s, partition: [n1, rest]}]"
+	// The cut outlasts the election by far, so that n1 misses many writes.
+	const cut = "nemesis=[{at: 1s, for: 1900ms, partition: [n1, rest]}]"
 	for name, c := range map[string]struct {
 		defects, nemesis string
 		want             checker.Verdict

@@ -55,13 +55,14 @@ func TestRun_DefectsAndControls(t *testing.T) {
 	const (
 		stale, lossy = "cluster.options.defects=[stale-reads]", "cluster.options.defects=[lost-writes]"
 		killAll      = "nemesis=[{at: 2s, for: 1s, kill: all}]" // to the end, so that no client writes again
+		longCut      = "nemesis.0.for=1900ms"                   // n1 misses many writes after the election
 	)
 	for name, c := range map[string]struct {
 		set     []string
 		anomaly string
 	}{
-		"stale reads":               {[]string{stale}, checker.StaleRead},
-		"stale reads, defect off":   {},
+		"stale reads":               {[]string{stale, longCut}, checker.StaleRead},
+		"stale reads, defect off":   {set: []string{longCut}},
 		"stale reads without fault": {set: []string{stale, "nemesis=[]"}},
 		"lost writes":               {[]string{lossy, killAll}, checker.LostWrite},
 		"lost writes, defect off":   {set: []string{killAll}},
