@@ -9,31 +9,33 @@ import (
 	"unicode/utf8"
 
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/lazy"
 )
 
 // stray is a character that looks like one that YAML needs. Editors, web pages and chats put it in
 // place of that one.
 type stray struct {
 	name    string
-	find    *regexp.Regexp // the character follows after the first group
-	repair  string         // takes the place of what find finds; harmless where the character may stand
-	instead string         // what to write
+	find    func() *regexp.Regexp // the character follows after the first group
+	repair  string                // takes the place of what find finds; harmless where the character may stand
+	instead string                // what to write
 }
 
 var strays = []stray{
-	{"a tab", regexp.MustCompile(`^([ -]*)\t+`), "$1 ", "write spaces: YAML has no tabs before the first word of a line"},
-	{"a no-break space", regexp.MustCompile(`()[\x{a0}\x{2007}\x{202f}]`), " ", "write an ordinary space"},
-	{"a wide space", regexp.MustCompile(`()[\x{2000}-\x{200a}\x{3000}]`), " ", "write an ordinary space"},
-	{"an invisible character", regexp.MustCompile(`()[\x{200b}-\x{200d}\x{2060}\x{feff}]`), "", "delete it"},
-	{"a long dash", regexp.MustCompile(`^( *)[–—−]`), "$1-", "write -"},
-	{"a wide colon", regexp.MustCompile(`()：`), ": ", "write : and a space"},
-	{"a typographic quote", regexp.MustCompile(`()[“”„][^“”]*[“”]?`), "x", `write "`},
-	{"a typographic quote", regexp.MustCompile(`()[‘’‚][^‘’]*[‘’]?`), "x", "write '"},
+	{"a tab", lazy.Regexp(`^([ -]*)\t+`), "$1 ", "write spaces: YAML has no tabs before the first word of a line"},
+	{"a no-break space", lazy.Regexp(`()[\x{a0}\x{2007}\x{202f}]`), " ", "write an ordinary space"},
+	{"a wide space", lazy.Regexp(`()[\x{2000}-\x{200a}\x{3000}]`), " ", "write an ordinary space"},
+	{"an invisible character", lazy.Regexp(`()[\x{200b}-\x{200d}\x{2060}\x{feff}]`), "", "delete it"},
+	{"a long dash", lazy.Regexp(`^( *)[–—−]`), "$1-", "write -"},
+	{"a wide colon", lazy.Regexp(`()：`), ": ", "write : and a space"},
+	{"a typographic quote", lazy.Regexp(`()[“”„][^“”]*[“”]?`), "x", `write "`},
+	{"a typographic quote", lazy.Regexp(`()[‘’‚][^‘’]*[‘’]?`), "x", "write '"},
 }
 
 // column returns where the character stands in a line, from 1 on, or 0.
 func (s stray) column(line string) int {
-	at := s.find.FindStringSubmatchIndex(line)
+	at := s.find().FindStringSubmatchIndex(line)
 	if at == nil {
 		return 0
 	}
@@ -49,7 +51,7 @@ func (s stray) repaired(lines []string, n int) []byte {
 	lines = slices.Clone(lines)
 	for i, line := range lines[:n] {
 		for range maxRepairs {
-			line = s.find.ReplaceAllString(line, s.repair)
+			line = s.find().ReplaceAllString(line, s.repair)
 		}
 		lines[i] = line
 	}
