@@ -162,7 +162,6 @@ func TestEveryComparisonMatters(t *testing.T) {
 	}
 	for _, pkg := range []string{".", "register", "list", "objects", "session", "staleness", "txn"} {
 		t.Run(pkg, func(t *testing.T) {
-			all, survivors := 0, 0
 			binary, mutants := build(t, pkg)
 			began := time.Now()
 			if out, fails := run(t, pkg, binary, "", "Agree", 10*time.Minute); fails {
@@ -170,18 +169,19 @@ func TestEveryComparisonMatters(t *testing.T) {
 			}
 			t.Logf("without a mutant all tests pass, in %v", time.Since(began))
 			limit := max(time.Minute, 3*time.Since(began)) // a slow machine must not pass for a mutant that hangs
+			t.Logf("%d comparisons to flip, one at a time", len(mutants))
 			for _, m := range mutants {
-				all++
-				if why, known := equivalent[m.name]; known {
-					t.Logf("%s: %s", m.name, why)
-				} else if out, fails := run(t, pkg, binary, m.name, m.tests, limit); !fails {
-					survivors++
-					t.Errorf("%s, line %d: no test fails when it is flipped", m.name, m.line)
-				} else if bytes.Contains(out, []byte("test timed out")) {
-					t.Logf("%s, line %d: its tests do not come to an end", m.name, m.line)
-				}
+				t.Run(m.name, func(t *testing.T) {
+					t.Parallel()
+					if why, known := equivalent[m.name]; known {
+						t.Log(why)
+					} else if out, fails := run(t, pkg, binary, m.name, m.tests, limit); !fails {
+						t.Errorf("line %d: no test fails when it is flipped", m.line)
+					} else if bytes.Contains(out, []byte("test timed out")) {
+						t.Logf("line %d: its tests do not come to an end", m.line)
+					}
+				})
 			}
-			t.Logf("%d comparisons flipped, one at a time; %d survived", all, survivors)
 		})
 	}
 }
