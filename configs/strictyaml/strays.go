@@ -96,8 +96,11 @@ func (d *Document) refuseStrays(n *yaml.Node) bool {
 
 // leadingStray returns the stray character with which a text without quotes begins.
 func leadingStray(n *yaml.Node) *stray {
+	if n.Kind != yaml.ScalarNode || n.Style != 0 || n.Value == "" || n.Value[0] < utf8.RuneSelf {
+		return nil // the only stray in ASCII is the tab, and such a text cannot begin with one
+	}
 	for i, s := range strays {
-		if n.Kind == yaml.ScalarNode && n.Style == 0 && s.column(n.Value) == 1 {
+		if s.column(n.Value) == 1 {
 			return &strays[i]
 		}
 	}
