@@ -53,11 +53,14 @@ func usualBounds() bounds {
 	return bounds{pause: 100 * time.Millisecond, delay: 2 * time.Second, rest: 9, events: 4_000_000}
 }
 
-// restAfter returns the pause after a judgement. An event right behind the beginning waits for this
-// pause and for the next judgement. If a shorter pause, but at least as long as the judgement took,
-// keeps the delay within the limit, restAfter shortens it.
-func (b bounds) restAfter(took time.Duration) time.Duration {
-	rest := time.Duration(b.rest) * took
+// restAfter returns the pause after a judgement. It grows with the age of the run, because each
+// judgement reads the whole history again.
+//
+// An event right behind the beginning waits for this pause and for the next judgement. If a shorter
+// pause, but at least as long as the judgement took, keeps the delay within the limit, restAfter
+// shortens it.
+func (b bounds) restAfter(took, age time.Duration) time.Duration {
+	rest := max(time.Duration(b.rest)*took, min(age/20, b.delay/2))
 	if inTime := b.delay - 2*took; inTime >= took {
 		rest = min(rest, inTime)
 	}
@@ -71,7 +74,7 @@ func New(checks []checker.Checker, found func(checker.Anomaly)) *Judge {
 
 // Follow judges the history at path until ctx ends.
 func (l *Judge) Follow(ctx context.Context, path string) error {
-	for {
+	for start := time.Now(); ; {
 		began := time.Now()
 		if err := l.look(ctx, path); err != nil {
 			return err
@@ -79,7 +82,7 @@ func (l *Judge) Follow(ctx context.Context, path string) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(l.limits.restAfter(time.Since(began))):
+		case <-time.After(l.limits.restAfter(time.Since(began), time.Since(start))):
 		}
 	}
 }

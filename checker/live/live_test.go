@@ -227,15 +227,16 @@ func TestLive_Follows(t *testing.T) {
 	}
 }
 
-// TestLive_Rests: live checking takes a tenth of a processor, or up to half of one if that keeps
-// reports fast.
+// TestLive_Rests: live checking takes at most a tenth of a processor, or up to half of one if that
+// keeps reports fast. The older a run is, the more seldom it looks.
 func TestLive_Rests(t *testing.T) {
 	const ms = time.Millisecond
-	for took, want := range map[time.Duration]time.Duration{
-		ms: 100 * ms, 100 * ms: 900 * ms, 400 * ms: 1200 * ms, 600 * ms: 800 * ms, 700 * ms: 6300 * ms,
+	for _, c := range []struct{ took, age, want time.Duration }{
+		{ms, 0, 100 * ms}, {100 * ms, 0, 900 * ms}, {400 * ms, 0, 1200 * ms}, {700 * ms, 0, 6300 * ms},
+		{ms, 6 * time.Second, 300 * ms}, {ms, time.Hour, time.Second}, {600 * ms, time.Hour, 800 * ms},
 	} {
-		if got := usualBounds().restAfter(took); got != want {
-			t.Errorf("after %v of work it rests %v, want %v", took, got, want)
+		if got := usualBounds().restAfter(c.took, c.age); got != c.want {
+			t.Errorf("after %v of work in a run of %v it rests %v, want %v", c.took, c.age, got, c.want)
 		}
 	}
 }
