@@ -2,7 +2,6 @@ package exec_test
 
 import (
 	"io"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -26,7 +25,7 @@ func checkup(t *testing.T, kind workload.Kind, command ...string) (wrong int, ou
 // A checkup sends every operation that a workload has.
 func TestCheckup_SendsEveryOperation(t *testing.T) {
 	for _, kind := range workload.Kinds() {
-		_, output := checkup(t, kind, os.Args[0], asClient, "none")
+		_, output := checkup(t, kind, program(t), asClient, "none")
 		for f := range kind.Mix {
 			if !strings.Contains(output, `"f":"`+f+`"`) {
 				t.Errorf("%s: no %s in\n%s", kind.Name, f, output)
@@ -68,7 +67,7 @@ func TestCheckup_KeepsToMix(t *testing.T) {
 	for _, lacks := range []string{"cas", "write"} {
 		register, _ := workload.Find("register")
 		delete(register.Mix, lacks)
-		_, output := checkup(t, register, os.Args[0], asClient, "none")
+		_, output := checkup(t, register, program(t), asClient, "none")
 		for _, f := range []string{"read", "write", "cas"} {
 			if sent := strings.Contains(output, `"f":"`+f+`"`); sent == (f == lacks) {
 				t.Errorf("without %s: %s is sent: %v\n%s", lacks, f, sent, output)

@@ -69,8 +69,8 @@ var table = []struct {
 	{"finding of schism", history.Info, history.Fail, checker.Valid},
 }
 
-func driver(how string) *exec.Driver {
-	return &exec.Driver{Exec: exec.Command{os.Args[0], asClient, how}}
+func driver(t *testing.T, how string) *exec.Driver {
+	return &exec.Driver{Exec: exec.Command{program(t), asClient, how}}
 }
 
 // reports gathers what a session reports.
@@ -94,7 +94,7 @@ func (r *reports) text() string {
 func session(t *testing.T, how, dir string) (clients.Session, *reports) {
 	t.Helper()
 	var r reports
-	s, err := driver(how).Start(clients.Run{Dir: dir, Report: r.add})
+	s, err := driver(t, how).Start(clients.Run{Dir: dir, Report: r.add})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,7 +190,7 @@ func parse(t *testing.T, how, workload string, set ...string) *scenario.Scenario
 cluster: {runtime: process, nodes: 1}
 client: {exec: [%q, %s, %q]}
 workload: {name: %s, clients: 3, rate: 90/s, duration: 1s, timeout: %v}
-`, os.Args[0], asClient, how, workload, timeout(how))
+`, program(t), asClient, how, workload, timeout(how))
 	s, err := scenario.Parse("x.yaml", []byte(text), set...)
 	if err != nil {
 		t.Fatal(err)

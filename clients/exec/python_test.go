@@ -58,11 +58,11 @@ func TestDocs_ShowTheExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program, err := os.ReadFile(examples + "client.py")
+	example, err := os.ReadFile(examples + "client.py")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(string(page), "```python\n"+string(program)+"```\n") {
+	if !strings.Contains(string(page), "```python\n"+string(example)+"```\n") {
 		t.Error("docs/clients.md does not show configs/clients/client.py as it is")
 	}
 }

@@ -44,7 +44,7 @@ workload: {name: register, clients: 3, rate: 90/s, duration: 2s, timeout: 2s}
 nemesis:
   - {at: 100ms, run: {command: [sh, -c, 'echo "$0"', "${%[3]s}"], at: n1}}
   - {at: 500ms, run: {command: [sh, -c, 'echo "$0"; exit 1', "${%[3]s}"], at: n1}}
-`, node, testenv.Schism(t), secretName, os.Args[0], asClient)
+`, node, testenv.Schism(t), secretName, program(t), asClient)
 	if err := os.WriteFile(filepath.Join(dir, "password"), []byte("${"+secretName+"}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
