@@ -2,9 +2,12 @@ package disk
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
+	"log"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -80,21 +83,43 @@ func writeAsync(fd int) error {
 	return nil
 }
 
-// writeMapped lets the kernel fill the mapping: in a page fault, Go could not stop this thread for
-// the garbage collector, and the disk would wait for that.
+// asMapper makes this test binary write through a mapping: `disk.test as-mapper FILE MSYNC`.
+const asMapper = "as-mapper"
+
+func TestMain(m *testing.M) {
+	if len(os.Args) == 4 && os.Args[1] == asMapper {
+		if err := mapAndWrite(os.Args[2], os.Args[3]); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
+	m.Run()
+}
+
+// writeMapped writes from another process, because this one serves the disk. munmap waits for the
+// disk while it locks the memory of its process, so a disk that needs memory would never answer.
 func writeMapped(msync int) call {
 	return func(fd int) error {
-		memory, err := unix.Mmap(fd, 0, pageSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
-		if err != nil {
-			return err
+		file := fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), fd)
+		if out, err := exec.Command(os.Args[0], asMapper, file, strconv.Itoa(msync)).CombinedOutput(); err != nil {
+			return fmt.Errorf("%w: %s", err, out)
 		}
-		zero, err := os.Open("/dev/zero")
-		if err != nil {
-			return err
-		}
-		_, err = zero.Read(memory[:10])
-		return errors.Join(err, zero.Close(), unix.Msync(memory, msync), unix.Munmap(memory))
+		return nil
 	}
+}
+
+func mapAndWrite(file, msync string) error {
+	fd, err := unix.Open(file, unix.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	memory, err := unix.Mmap(fd, 0, pageSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	if err != nil {
+		return err
+	}
+	clear(memory[:10])
+	flags, err := strconv.Atoi(msync)
+	return errors.Join(err, unix.Msync(memory, flags), unix.Munmap(memory))
 }
 
 func truncate(size int64) call { return func(fd int) error { return unix.Ftruncate(fd, size) } }
