@@ -31,6 +31,7 @@ var imports = []struct {
 		"schism/history", "schism/internal/logtime", "schism/run", "schism/scenario", "schism/systems/..."}},
 	{"schism/internal/nodeset", []string{}},
 	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
+	{"schism/internal/wait", []string{}},
 	{"schism/internal/waiting", []string{}},
 	{"schism/internal/netns", []string{"schism/cluster", "schism/cluster/disk", "schism/docker/mesh",
 		"schism/docker/netagent"}},
@@ -104,7 +105,7 @@ var imports = []struct {
 		"schism/history",
 	}},
 	{"schism/run/hunt", []string{
-		"schism/internal/logline", "schism/run/internal/census", "schism/run/internal/wait",
+		"schism/internal/logline", "schism/run/internal/census",
 		"schism/run", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/checker/report", "schism/cluster",
 		"schism/configs/strictyaml", "schism/history", "schism/nemesis", "schism/systems", "schism/workload",
 	}},
@@ -124,7 +125,8 @@ var imports = []struct {
 }
 
 // anywhere has the small packages that any part of the tester may import.
-var anywhere = []string{"schism/internal/lazy", "schism/internal/reasons", "schism/internal/waiting"}
+var anywhere = []string{"schism/internal/lazy", "schism/internal/reasons", "schism/internal/wait",
+	"schism/internal/waiting"}
 
 // The core is a pure function of its inputs: no clock, no disk, no network.
 var pure = map[string][]string{

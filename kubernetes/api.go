@@ -17,6 +17,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"schism/internal/wait"
 )
 
 // API is an API server, and the way in which this process proves who it is.
@@ -81,12 +83,12 @@ func (p patient) RoundTrip(request *http.Request) (*http.Response, error) {
 		if err != nil {
 			seconds = 1
 		}
-		wait := time.Duration(seconds) * time.Second
-		if limit, has := request.Context().Deadline(); has && time.Until(limit) < wait {
+		pause := time.Duration(seconds) * time.Second
+		if limit, has := request.Context().Deadline(); has && time.Until(limit) < pause {
 			return answer, nil
 		}
 		answer.Body.Close()
-		if !sleep(request.Context(), wait) {
+		if !wait.For(request.Context(), pause) {
 			return nil, request.Context().Err()
 		}
 		if request = request.Clone(request.Context()); request.GetBody != nil {
@@ -94,16 +96,6 @@ func (p patient) RoundTrip(request *http.Request) (*http.Response, error) {
 				return nil, err
 			}
 		}
-	}
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"schism/cluster"
 	"schism/docker/mesh"
 	"schism/internal/nodeset"
+	"schism/internal/wait"
 	"schism/internal/waiting"
 )
 
@@ -153,7 +154,7 @@ func (c *Cluster) create(ctx context.Context, pod object) error {
 		if !isRefusal(err, http.StatusConflict) || time.Since(began) > removalTime {
 			return err
 		}
-		if !sleep(ctx, podPoll) { // a pod of this name is just being removed
+		if !wait.For(ctx, podPoll) { // a pod of this name is just being removed
 			return err
 		}
 	}
@@ -191,7 +192,7 @@ func (c *Cluster) awaitPod(ctx context.Context, namespace, name string) (*pod, e
 		if err != nil && ctx.Err() == nil {
 			return nil, err
 		}
-		if !sleep(ctx, podPoll) {
+		if !wait.For(ctx, podPoll) {
 			return nil, fmt.Errorf("pod %s does not run: %s: %w", name, missing, ctx.Err())
 		}
 	}

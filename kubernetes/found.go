@@ -15,6 +15,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/netagent"
+	"schism/internal/wait"
 )
 
 // foundProgram is a pod that schism has not started. After each kill, the kubelet starts it
@@ -89,7 +90,7 @@ const watchEvery = time.Second
 // watch reports restarts that schism did not order, and the end of the pod.
 func (p *foundProgram) watch(ctx context.Context) {
 	c := p.cluster
-	for sleep(ctx, watchEvery) {
+	for wait.For(ctx, watchEvery) {
 		var seen pod
 		err := c.runtime.API.call(ctx, "GET", podPath(c.namespace, p.pod), nil, &seen)
 		if isRefusal(err, http.StatusNotFound) || err == nil && (seen.Metadata.UID != p.uid ||
@@ -177,7 +178,7 @@ func (p *foundProgram) follow(ctx context.Context) {
 			_, _ = io.Copy(p.log, log)
 			log.Close()
 		}
-		sleep(ctx, podPoll)
+		wait.For(ctx, podPoll)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"time"
+
+	"schism/internal/wait"
 )
 
 const rbac = "rbac.authorization.k8s.io"
@@ -43,7 +45,7 @@ func (g grant) insist(ctx context.Context, limit time.Duration, failure, method,
 		if err == nil || isRefusal(err, http.StatusNotFound) {
 			return nil
 		}
-		if !sleep(ctx, pause) {
+		if !wait.For(ctx, pause) {
 			return fmt.Errorf("the run %s in the namespace %s: %w", failure, g.namespace, err)
 		}
 	}

@@ -17,6 +17,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"schism/internal/wait"
 )
 
 // Place says in which cluster a run is. It is cluster.kubernetes of a scenario.
@@ -163,7 +165,7 @@ func RunInPod(ctx context.Context, stderr io.Writer) error {
 	if revoking != nil {
 		_ = rights.revoke(ctx, keptFor) // at the latest, the role goes with the namespace
 	}
-	if !sleep(ctx, time.Until(end)) {
+	if !wait.For(ctx, time.Until(end)) {
 		return nil
 	}
 	return api.call(ctx, "DELETE", "/api/v1/namespaces/"+namespace, nil, nil)

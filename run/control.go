@@ -9,8 +9,8 @@ import (
 
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/wait"
 	"schism/nemesis"
-	"schism/run/internal/wait"
 	"schism/systems"
 )
 

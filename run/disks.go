@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/wait"
 	"schism/nemesis"
-	"schism/run/internal/wait"
 	"schism/systems"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"schism/clients"
 	"schism/history"
+	"schism/internal/wait"
 	"schism/run/internal/final"
-	"schism/run/internal/wait"
 	"schism/workload"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"schism/clock"
 	"schism/cluster"
-	"schism/run/internal/wait"
+	"schism/internal/wait"
 )
 
 // quorumLost reports whether so many nodes have exited by themselves that no majority is left, or

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/wait"
 	"schism/internal/waiting"
-	"schism/run/internal/wait"
 )
 
 // ready waits until the run can begin.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"schism/cluster"
-	"schism/run/internal/wait"
+	"schism/internal/wait"
 	"schism/systems"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"schism/run/internal/wait"
+	"schism/internal/wait"
 )
 
 // A slow system or a small scenario mostly waits, so a machine carries more of these runs. Nothing

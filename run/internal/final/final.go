@@ -16,9 +16,9 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/trial"
+	"schism/internal/wait"
 	"schism/internal/waiting"
 	"schism/run/internal/observer"
-	"schism/run/internal/wait"
 	"schism/systems"
 	"schism/workload"
 )

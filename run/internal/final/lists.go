@@ -11,9 +11,9 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/wait"
 	"schism/internal/waiting"
 	"schism/nemesis"
-	"schism/run/internal/wait"
 )
 
 // Lists has what a Reader needs to compare the members that the nodes list with those that the run

@@ -12,8 +12,8 @@ import (
 
 	"schism/history"
 	"schism/internal/reasons"
+	"schism/internal/wait"
 	"schism/internal/waiting"
-	"schism/run/internal/wait"
 	"schism/workload"
 )
 

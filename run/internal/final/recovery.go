@@ -11,8 +11,8 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/wait"
 	"schism/internal/waiting"
-	"schism/run/internal/wait"
 	"schism/workload"
 )
 

@@ -9,7 +9,7 @@ import (
 	"schism/checker/nodes"
 	"schism/cluster"
 	"schism/history"
-	"schism/run/internal/wait"
+	"schism/internal/wait"
 	"schism/systems"
 )
 

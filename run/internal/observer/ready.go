@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"schism/cluster"
-	"schism/run/internal/wait"
+	"schism/internal/wait"
 	"schism/systems"
 )
 

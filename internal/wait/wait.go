@@ -1,4 +1,4 @@
-// Package wait has the waits that the parts of a run share. They use the system's time, and not the
+// Package wait has waits that end with their context. They use the system's time, and not the
 // clock of the run, which stands still during a stall.
 package wait
 
