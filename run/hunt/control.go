@@ -11,16 +11,16 @@ import (
 	"schism/scenario"
 )
 
-// controlRuns returns how many valid runs in a row make a control, if this share of the runs of
-// the finding shows its anomaly. A scenario that still has the cause passes them once in twenty
-// times, or more often if the anomaly is very rare.
-func controlRuns(share float64) int {
+// controlRuns returns how many valid runs in a row make a control. A scenario that still has the
+// cause passes them once in twenty times. It returns 0 if the anomaly is too rare for that.
+func (f *Finding) controlRuns() int {
 	const least, most, luck = 5, 30, 0.05
-	runs := least
-	for runs < most && math.Pow(1-share, float64(runs)) > luck {
-		runs++
+	for runs := least; runs <= most; runs++ {
+		if math.Pow(1-float64(f.Failed)/float64(f.Of), float64(runs)) <= luck {
+			return runs
+		}
 	}
-	return runs
+	return 0
 }
 
 // withoutCause returns the edits that may remove the cause of an anomaly: one fault, all of them,
@@ -33,7 +33,12 @@ func withoutCause(s *scenario.Scenario, doc *yaml.Node) []edit {
 // control looks for a scenario that is valid, and differs as little as possible from that of the
 // finding. This ends the examination.
 func (h *hunt) control(ctx context.Context, f *Finding, now *small) error {
-	runs := controlRuns(float64(f.Failed) / float64(f.Of))
+	runs := f.controlRuns()
+	if runs == 0 {
+		h.o.Say("%s has no control: its own scenario is valid too often", f.Name)
+		h.update(func() { f.Examined = true })
+		return nil
+	}
 	for c := range apply(now, withoutCause) {
 		if slices.Contains(f.Rejected, c.Attempt) {
 			continue

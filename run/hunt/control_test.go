@@ -48,6 +48,24 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 	}
 }
 
+// Valid runs prove nothing if the scenario of the finding is almost always valid too.
+func TestControl_TooRare(t *testing.T) {
+	now, err := compact([]byte("name: rare\nworkload: {duration: 1m}\nnemesis: [{at: 1s, kill: one, for: 1s}]"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for failed, want := range map[int]string{0: "", 2: "", 3: "without faults"} {
+		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Failed: failed, Of: 30}
+		h := &hunt{space: &space{}, o: options(t, 2), play: play, state: &State{}}
+		if err := h.control(t.Context(), f, now); err != nil {
+			t.Fatal(err)
+		}
+		if !f.Examined || f.Control != want || exists(h.controlFile(f)) != (want != "") {
+			t.Errorf("after %d of 30 runs failed, the finding is %+v, want the control %q", failed, f, want)
+		}
+	}
+}
+
 // A control tests the same program with the same client, and both files run in any folder.
 func TestControl_SameProgram(t *testing.T) {
 	dir := t.TempDir()
