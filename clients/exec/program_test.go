@@ -12,6 +12,7 @@ func TestMain(m *testing.M) {
 		control(os.Args[2])
 	}
 	testenv.MostlyWaiting()
+	testenv.PlainPython()
 	os.Exit(m.Run())
 }
 

@@ -22,6 +22,7 @@ import (
 
 func TestMain(m *testing.M) {
 	testenv.MostlyWaiting()
+	testenv.PlainPython()
 	m.Run()
 }
 
@@ -103,7 +104,7 @@ func panicking(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: panicking CHECK")
 	}
 	dir := ts.MkAbs("bin")
-	build := exec.Command("go", "build", "-ldflags", "-X schism/checker.panicIn="+args[0], "-o",
+	build := exec.Command("go", "build", "-ldflags", "-s -w -X schism/checker.panicIn="+args[0], "-o",
 		filepath.Join(dir, "panicking-schism"), "../schism")
 	if out, err := build.CombinedOutput(); err != nil {
 		ts.Fatalf("go build: %v\n%s", err, out)
