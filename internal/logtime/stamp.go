@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"time"
@@ -73,8 +74,8 @@ func (s *stamper) write(path string, stop <-chan struct{}) error {
 
 func (s *stamper) look(out *bufio.Writer) {
 	for _, l := range s.logs {
-		if info, err := l.file.Stat(); err == nil && info.Size() > l.size {
-			l.size = info.Size()
+		if size, err := l.file.Seek(0, io.SeekEnd); err == nil && size > l.size {
+			l.size = size
 			now := s.start.Round(0).Add(time.Since(s.start)) // the wall clock may jump
 			fmt.Fprintln(out, now.UnixMicro(), l.size, l.node)
 		}
