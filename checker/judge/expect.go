@@ -82,6 +82,10 @@ func (e Expect) met(r *checker.Result, forgiven checker.Verdict) (bool, []string
 		delete(found, checker.CrashedNode) // a broken system may crash as well
 		delete(found, checker.NoRecovery)
 	}
+	if slices.Contains(e.Anomalies, checker.StaleRead) && len(why) == 0 {
+		delete(found, checker.Reordered) // its names on a key whose newer writes got no answer
+		delete(found, checker.NonLinearizable)
+	}
 	var others []string
 	for name := range found {
 		others = append(others, name)
