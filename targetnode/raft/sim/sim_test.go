@@ -19,14 +19,14 @@ import (
 var (
 	simSeed    = flag.Uint64("sim.seed", 0, "play only the schedule with this seed, and print its transcript")
 	simSteps   = flag.Int("sim.steps", 1000, "steps of a schedule before its world is healed")
-	simSeeds   = flag.Int("sim.seeds", defaultSeeds, "how many seeds to play, from 1 on")
+	simSeeds   = flag.Int("sim.seeds", usualSeeds, "how many seeds to play, from 1 on")
 	simDefects = flag.String("sim.defects", "", "with -sim.seed: the defects to switch on, separated by commas")
 	simShrink  = flag.Bool("sim.shrink", false, "with -sim.seed: look for a shorter schedule first")
 	simFor     = flag.Duration("sim.for", 0, "a soak: play seeds for so long instead of -sim.seeds")
 )
 
-// shortSeeds is enough for every kind of disturbance to happen.
-const shortSeeds = 300
+// usualSeeds is enough for every kind of disturbance to happen.
+const usualSeeds = 300
 
 // TestSchedules plays schedules with many seeds. It checks every step and what the clients saw. It
 // also checks that every kind of disturbance happened.
@@ -36,9 +36,6 @@ func TestSchedules(t *testing.T) {
 		return
 	}
 	seeds, started := *simSeeds, time.Now()
-	if testing.Short() {
-		seeds = min(seeds, shortSeeds)
-	}
 	if *simFor > 0 {
 		seeds = 1 << 40
 	}
