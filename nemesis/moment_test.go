@@ -105,7 +105,7 @@ func TestRun_Moments(t *testing.T) {
 		"inside a fault": {steps: "{pause: n1, meanwhile: [{until: {log: elected}, within: 1s}, {kill: n1}]}", kill: "n1",
 			proof: "!at its end: n1 not paused"},
 		"during a restart": {steps: "{kill: n1, name: k, meanwhile: [{end: k, until: {log: recovering}" + kill + "]}",
-			kill: "n1 at 1.00", proof: "after n1 logged: recovering"},
+			kill: "n1 at 1", proof: "after n1 logged: recovering"}, // at the first look at the log, or at the second
 		"a call": {steps: "{until: {after: fsync}" + kill, kill: "n5 at 1.505s",
 			proof: "after the fsync of wal at n5"},
 		"no kill at a call": {steps: "{until: {before: fsync}, within: 1s}, {pause: n1}", proof: "the call went on"},
