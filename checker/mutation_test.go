@@ -2,7 +2,6 @@ package checker_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -163,27 +162,36 @@ func TestEveryComparisonMatters(t *testing.T) {
 	for _, pkg := range []string{".", "register", "list", "objects", "session", "staleness", "txn"} {
 		t.Run(pkg, func(t *testing.T) {
 			binary, mutants := build(t, pkg)
-			began := time.Now()
-			if out, fails := run(t, pkg, binary, "", "Agree", 10*time.Minute); fails {
-				t.Fatalf("the tests fail without a mutant: %s", out)
-			}
-			t.Logf("without a mutant all tests pass, in %v", time.Since(began))
-			limit := max(time.Minute, 3*time.Since(began)) // a slow machine must not pass for a mutant that hangs
+			limits := make(map[string]time.Duration) // for each choice of tests
 			t.Logf("%d comparisons to flip, one at a time", len(mutants))
 			for _, m := range mutants {
 				t.Run(m.name, func(t *testing.T) {
+					if limits[m.tests] == 0 {
+						limits[m.tests] = patience(t, pkg, binary, m.tests)
+					}
+					limit := limits[m.tests]
 					t.Parallel()
 					if why, known := equivalent[m.name]; known {
 						t.Log(why)
-					} else if out, fails := run(t, pkg, binary, m.name, m.tests, limit); !fails {
+					} else if _, end := run(t, pkg, binary, m, limit); end.Success() {
 						t.Errorf("line %d: no test fails when it is flipped", m.line)
-					} else if bytes.Contains(out, []byte("test timed out")) {
-						t.Logf("line %d: its tests do not come to an end", m.line)
+					} else if !end.Exited() {
+						t.Logf("line %d: its tests do not end within %v", m.line, limit)
 					}
 				})
 			}
 		})
 	}
+}
+
+// patience runs some tests without a mutant, and returns how long they may take with one.
+func patience(t *testing.T, pkg, binary, tests string) time.Duration {
+	t.Helper()
+	out, end := run(t, pkg, binary, mutant{tests: tests}, 10*time.Minute)
+	if !end.Success() {
+		t.Fatalf("the tests fail without a mutant: %s", out)
+	}
+	return 5*time.Second + 3*(end.UserTime()+end.SystemTime())
 }
 
 type mutant struct {
@@ -281,14 +289,17 @@ func rewrite(t *testing.T, pkg, name string, funcs []string) ([]byte, []mutant) 
 	return b.Bytes(), all
 }
 
-// run reports whether a test fails with one mutant. A test that does not end counts as failed.
-func run(t *testing.T, pkg, binary, mutant, tests string, limit time.Duration) (out []byte, fails bool) {
+// run runs the tests of a mutant, and kills them at a limit. The limit is processor time, so that a
+// busy machine does not pass for a mutant that never ends.
+func run(t *testing.T, pkg, binary string, m mutant, limit time.Duration) ([]byte, *os.ProcessState) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), limit+time.Minute)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, binary, "-test.failfast", "-test.timeout="+limit.String(), "-test.run="+tests)
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", fmt.Sprintf(`ulimit -t %.0f && exec "$@"`, limit.Seconds()), "sh",
+		binary, "-test.failfast", "-test.timeout=30m", "-test.run="+m.tests)
 	cmd.Dir = pkg
-	cmd.Env = append(os.Environ(), mutantEnv+"="+strings.TrimSpace(mutant))
+	cmd.Env = append(os.Environ(), mutantEnv+"="+strings.TrimSpace(m.name))
 	out, err := cmd.CombinedOutput()
-	return out, err != nil
+	if cmd.ProcessState == nil {
+		t.Fatal(err)
+	}
+	return out, cmd.ProcessState
 }
