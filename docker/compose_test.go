@@ -37,8 +37,21 @@ func (r composing) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluste
 	if err != nil {
 		return nil, err
 	}
-	spec.Program = cluster.Program{Compose: composed(spec.Nodes, image, program), Ports: program.Ports,
-		Ready: program.Ready}
+	asServices := func(p cluster.Program) cluster.Program {
+		services := cluster.Program{Compose: composed(spec.Nodes, image, p), Ports: p.Ports, Ready: p.Ready}
+		if len(spec.Spares) > 0 { // the command names the members, as cluster.command can
+			services.Args = func(now cluster.View) []string {
+				view := composedView(now.Nodes)
+				view.Node, view.Spares, view.Changes = now.Node, now.Spares, now.Changes
+				return p.Args(view)
+			}
+		}
+		return services
+	}
+	spec.Program = asServices(program)
+	for name, next := range spec.Upgrades {
+		spec.Upgrades[name] = asServices(next)
+	}
 	started, err := r.Runtime.Start(ctx, spec)
 	if err != nil {
 		return nil, err
@@ -47,21 +60,27 @@ func (r composing) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluste
 	return started, nil
 }
 
-// composed is a compose file with a service for each node.
-func composed(nodes []string, image string, program cluster.Program) *types.Project {
+// composedView is what all services of composed see.
+func composedView(nodes []string) cluster.View {
 	ports := map[string]string{"peer": "7001", "client": "7002"}
 	view := cluster.View{Nodes: nodes, Data: dataPath, Listen: map[string]string{}, Dial: map[string]map[string]string{}}
 	for port, number := range ports {
 		view.Listen[port] = "0.0.0.0:" + number
 	}
-	project := &types.Project{Name: "suite", Services: types.Services{}, Volumes: types.Volumes{},
-		Configs: types.Configs{}, Networks: types.Networks{"default": {Name: "suite_default"}}}
 	for _, node := range nodes {
 		view.Dial[node] = map[string]string{}
 		for port, number := range ports {
 			view.Dial[node][port] = node + ":" + number
 		}
 	}
+	return view
+}
+
+// composed is a compose file with a service for each node.
+func composed(nodes []string, image string, program cluster.Program) *types.Project {
+	view := composedView(nodes)
+	project := &types.Project{Name: "suite", Services: types.Services{}, Volumes: types.Volumes{},
+		Configs: types.Configs{}, Networks: types.Networks{"default": {Name: "suite_default"}}}
 	for _, node := range nodes {
 		view.Node = node
 		setup := program.Setup(view)

@@ -1,8 +1,11 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,13 +14,18 @@ import (
 	"schism/cluster"
 )
 
-// setService gives the service of a node the image, the command and the environment of its program.
-// Its volumes stay.
+// setService gives a node the service of its program. Its volumes stay.
 func (n *node) setService(setup cluster.Setup) {
 	c := n.cluster
 	c.projecting.Lock()
 	defer c.projecting.Unlock()
-	s := c.fitted(n.runs.Load().Compose).Services[n.name]
+	runs := n.runs.Load()
+	from := c.fitted(runs.Compose)
+	s := from.Services[n.name]
+	if runs.upgrade != "" {
+		c.project.Configs = adopt(c.project.Configs, from.Configs, s.Configs, "/", runs.upgrade)
+		c.project.Secrets = adopt(c.project.Secrets, from.Secrets, s.Secrets, "/run/secrets/", runs.upgrade)
+	}
 	s.Volumes = c.project.Services[n.name].Volumes
 	if len(setup.Args) > 0 {
 		s.Command = setup.Args
@@ -30,6 +38,23 @@ func (n *node) setService(setup cluster.Setup) {
 		s.Environment[name] = &value
 	}
 	c.project.Services[n.name], n.made = s, setup
+}
+
+// adopt adds the configs or secrets that a service of an upgrade uses to those of the run. They get
+// other names, because the other nodes still use the old ones. folder is their usual place.
+func adopt[F any, U types.ServiceConfigObjConfig | types.ServiceSecretConfig](
+	all, from map[string]F, uses []U, folder, upgrade string,
+) map[string]F {
+	with := make(map[string]F)
+	maps.Copy(with, all)
+	for i := range uses {
+		use := types.FileReferenceConfig(uses[i])
+		name := fmt.Sprintf("%s-%x", use.Source, upgrade)
+		with[name] = from[use.Source]
+		use.Source, use.Target = name, cmp.Or(use.Target, folder+use.Source)
+		uses[i] = U(use)
+	}
+	return with
 }
 
 // recreateService makes a new container for the node, unless its service is unchanged. It has the

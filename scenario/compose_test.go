@@ -90,3 +90,20 @@ func TestCompose_Errors(t *testing.T) {
 		}
 	}
 }
+
+// A node keeps its mounts, so an upgrade with other ones would test the old files.
+func TestCompose_UpgradeWithOtherVolumes(t *testing.T) {
+	const upgrades = "upgrades: {new: {compose: stack/new.yml}}, "
+	path := composeScenario(t, strings.Replace(ofServices, "nodes:", upgrades+"nodes:", 1))
+	for mount, want := range map[string]string{
+		"data:/data": "", "data:/data', './new.yml:/db.conf:ro": "the upgrade new mounts other volumes or files",
+	} {
+		stack := "services: {db-1: &db {image: 'db:2', volumes: ['" + mount + "']}, db-2: *db}\nvolumes: {data: }"
+		if err := os.WriteFile(filepath.Join(filepath.Dir(path), "stack", "new.yml"), []byte(stack), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Load(path); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("with %s: got %v, want %q", mount, err, want)
+		}
+	}
+}

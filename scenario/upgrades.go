@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"bytes"
+	"reflect"
 	"slices"
 
 	"gopkg.in/yaml.v3"
@@ -154,6 +155,9 @@ func (s *Scenario) checkUpgrades(d *strictyaml.Document) {
 			d.Errorf("use two images, or two binaries", []any{u}, "nodes cannot change between an image and a binary")
 		case !slices.Equal(c.portNames(), u.portNames()):
 			d.Errorf("keep the settings that open ports", []any{u}, "the upgrade %s has other ports", u.name)
+		case !sameVolumes(from, to, s.Nodes()):
+			d.Errorf("put new files into the image, or under configs in the compose file", []any{u},
+				"the upgrade %s mounts other volumes or files, but a node keeps those that it has", u.name)
 		}
 	}
 	s.Nemesis.Each(func(step *nemesis.Step) {
@@ -167,5 +171,12 @@ func (s *Scenario) checkUpgrades(d *strictyaml.Document) {
 		case !slices.Contains(names, f.To):
 			d.Errorf(strictyaml.DidYouMean(f.To, names), []any{&f.To, f}, "there is no upgrade %q", f.To)
 		}
+	})
+}
+
+// sameVolumes reports whether the nodes mount the same in the compose files of two programs.
+func sameVolumes(a, b cluster.Program, nodes []string) bool {
+	return a.Compose == nil || b.Compose == nil || !slices.ContainsFunc(nodes, func(node string) bool {
+		return !reflect.DeepEqual(a.Compose.Services[node].Volumes, b.Compose.Services[node].Volumes)
 	})
 }
