@@ -210,15 +210,17 @@ func TestReleased_Configs(t *testing.T) {
 
 // Every group of schism list exists, and has the names that it had.
 func TestReleased_Names(t *testing.T) {
+	now := make(map[string]string) // by group
 	for _, list := range released(t, "list.txt") {
-		var group, now string
+		var group string
 		for _, line := range lines(t, list) {
 			isName := strings.HasPrefix(line, "  ")
 			if !isName && line != "" {
-				group = line
-				now, _, _ = command(t, "list", group)
+				if group = line; now[group] == "" {
+					now[group], _, _ = command(t, "list", group)
+				}
 			}
-			if isName && !strings.Contains(now, "\n"+line+" ") {
+			if isName && !strings.Contains(now[group], "\n"+line+" ") {
 				t.Errorf("%s: schism list %s has no %s", list, group, strings.TrimSpace(line))
 			}
 		}
@@ -227,8 +229,13 @@ func TestReleased_Names(t *testing.T) {
 
 // Every command takes the flags that it took.
 func TestReleased_Commands(t *testing.T) {
+	tried := make(map[string]bool)
 	for _, list := range released(t, "commands.txt") {
 		for _, line := range lines(t, list) {
+			if tried[line] {
+				continue
+			}
+			tried[line] = true
 			name, _, _ := strings.Cut(line, " --")
 			stdout, stderr, status := command(t, append(strings.Fields(line), "--help")...)
 			if status != 0 || !strings.Contains(stdout, "\n  schism "+name) {
