@@ -13,13 +13,16 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/final"
+	"schism/run/internal/machine"
 	"schism/workload"
 )
 
 // finish undoes the remaining faults and makes the last reads. If asked ends, so do the waits and
 // the reads. An error comes from writing the history.
 func (r *run) finish(asked context.Context, process history.Process) error {
-	ctx, cancel := r.patience(asked)
+	reading, stop := r.impatient(asked)
+	defer stop()
+	ctx, cancel := r.patience(reading)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { r.log.Printf("interrupted; next: check") })()
 	r.restore(ctx)
@@ -36,13 +39,26 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 	}
 	if err = last.Read(ctx, process); err == nil {
 		last.ReadLists(ctx)
-		err = last.AwaitRecovery(asked)
+		waiting, stop := r.impatient(asked)
+		defer stop()
+		err = last.AwaitRecovery(waiting)
 	}
 	if ctx.Err() != nil {
 		err = errors.Join(err, r.recordInterrupt("during the last reads"))
 	}
 	return err
 }
+
+// impatient returns a context that ends after Options.GiveUp, if that is set.
+func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFunc) {
+	if r.o.GiveUp == 0 {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, r.o.GiveUp)
+}
+
+// processorShare is a variable for tests in virtual time.
+var processorShare = (*machine.Meter).Share
 
 // unusedRound names keys that no run on the same cluster has.
 const unusedRound = 1000
@@ -52,15 +68,15 @@ func (r *run) recovery() final.Recovery {
 	unused := r.s.Workload.Options()
 	unused.Round, unused.WriteOnce = unusedRound+r.o.Round, 0
 	// The wait takes minutes, and would add little to a run that has its anomaly.
-	expect := r.s.Expect
+	expect, meter := r.s.Expect, machine.NewMeter()
 	wanted := !r.halted.Load() && !slices.Contains(expect.Allow, checker.NoRecovery)
 	others := len(expect.Anomalies) > 0 && !slices.Contains(expect.Anomalies, checker.NoRecovery)
 	return final.Recovery{
 		Service: &r.tally.service, Slowest: r.s.Slowest(),
 		Always: wanted && slices.Contains(r.s.Checks, nodes.Recovery{}.Name()), IfUnknown: wanted && !others,
 		Readers: r.s.Readers(), Writers: r.s.Writers(), Unused: r.kind().New(unused),
-		Restarted: r.env.Load().Restarted, Share: processorShare, LastWords: r.lastWords,
-		Disturbed: func() bool { return r.exited.disturbed() || memoryKills() > r.killsBefore },
+		Restarted: r.env.Load().Restarted, Share: func() float64 { return processorShare(meter) }, LastWords: r.lastWords,
+		Disturbed: func() bool { return r.exited.disturbed() || machine.MemoryKills() > r.killsBefore },
 	}
 }
 

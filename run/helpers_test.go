@@ -14,6 +14,7 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/testenv"
+	"schism/run/internal/machine"
 	"schism/run/internal/memory"
 	"schism/run/runtest"
 	"schism/scenario"
@@ -22,7 +23,7 @@ import (
 func TestMain(m *testing.M) {
 	testenv.MostlyWaiting()
 	memory.Register()
-	processorShare = func() float64 { return 1 }
+	processorShare = func(*machine.Meter) float64 { return 1 }
 	os.Exit(m.Run())
 }
 

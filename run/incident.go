@@ -7,6 +7,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/run/internal/machine"
 )
 
 // clientIncident ends the run before it begins, or becomes a part of its history.
@@ -31,7 +32,7 @@ func (r *run) incident(i cluster.Incident) {
 	if i.Kind == cluster.Exited && !slices.Contains(r.s.Layout().Services, i.Node) { // a service is not under test
 		e.F, e.Value = history.Exited, history.Encode(history.Exit{
 			Status: i.Exit.Status, Signal: i.Exit.Signal, Words: strictyaml.Mask(i.Exit.Words),
-			NoMemory: memoryKills() > r.killsBefore, Excuse: i.Exit.Excuse,
+			NoMemory: machine.MemoryKills() > r.killsBefore, Excuse: i.Exit.Excuse,
 		})
 	}
 	if i.LastLine != "" {

@@ -48,6 +48,10 @@ type Options struct {
 	StopOnAnomaly bool
 	// StopAt does the same only for the anomaly with this name. Runs in Kubernetes go on.
 	StopAt string
+	// GiveUp, unless it is 0, interrupts the last reads after this time, and likewise the wait for a
+	// system that does not serve. Such a run is not valid, but does not prove that the system is
+	// stuck. Runs in Kubernetes wait as usual.
+	GiveUp time.Duration
 	// Start takes the place of the runtime's own Start, unless it is nil. So several runs can use one
 	// cluster in turn.
 	Start func(context.Context, cluster.Runtime, cluster.Spec) (cluster.Cluster, error)

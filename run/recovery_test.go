@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/cluster"
 	"schism/internal/testenv"
+	"schism/run/internal/machine"
 	"schism/run/internal/memory"
 )
 
@@ -45,12 +46,13 @@ func TestRun_Recovery(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		set   []string
-		then  func(*memory.Cluster) error
-		share float64 // of a processor; 0: all of it
-		want  checker.Verdict
-		why   string
-		end   time.Duration // at the latest; 0: any time
+		set    []string
+		then   func(*memory.Cluster) error
+		share  float64 // of a processor; 0: all of it
+		giveUp time.Duration
+		want   checker.Verdict
+		why    string
+		end    time.Duration // at the latest; 0: any time
 	}{
 		"all is well": {set: []string{asked}, want: checker.Valid, end: 4 * time.Second},
 		"only the leader serves": {set: []string{plain, asked, defects("leader-only")}, want: checker.Valid,
@@ -61,6 +63,11 @@ func TestRun_Recovery(t *testing.T) {
 
 		"writes are refused": {set: []string{plain, asked, defects("wedged, leader-only")}, want: checker.Invalid,
 			why: "No recovery: the cluster still does not serve 2m1s after the last fault: all writes fail (n2: "},
+		"writes are refused, and the run gives up": {set: []string{plain, asked, defects("wedged")}, giveUp: time.Second,
+			want: checker.Unknown, why: "still does not serve", end: 6 * time.Second},
+		"a node hangs, and the run gives up": {set: []string{plain, asked}, then: hang("n3"), giveUp: time.Second,
+			want: checker.Unknown, why: "still does not serve", end: 15 * time.Second},
+		"no need to give up": {set: []string{plain, asked}, giveUp: time.Second, want: checker.Valid, end: 4 * time.Second},
 		"writes are refused, and no check asks": {set: []string{plain, defects("wedged")}, want: checker.Valid,
 			end: 4 * time.Second},
 		"writes are refused, and that is allowed": {want: checker.Valid, end: 4 * time.Second,
@@ -94,11 +101,12 @@ func TestRun_Recovery(t *testing.T) {
 			if c.end == 0 && !slices.Contains([]string{"a long back-off", "writes are refused"}, name) {
 				testenv.Need(t, "slow", nil) // minutes of virtual time cost half a second each
 			}
-			defer func(usual func() float64) { processorShare = usual }(processorShare)
+			defer func(usual func(*machine.Meter) float64) { processorShare = usual }(processorShare)
 			if c.share > 0 {
-				processorShare = func() float64 { return c.share }
+				processorShare = func(*machine.Meter) float64 { return c.share }
 			}
 			o := inMemory(t)
+			o.GiveUp = c.giveUp
 			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { return healing{m, c.then} })
 			s := cutLeader(t, append([]string{"cluster.nodes=3", "workload.clients=6",
 				"nemesis=[{at: 1s, for: 1s, partition: [n1, rest]}]"}, c.set...)...)

@@ -25,6 +25,7 @@ import (
 	"schism/internal/logtime"
 	"schism/internal/waiting"
 	"schism/nemesis"
+	"schism/run/internal/machine"
 	"schism/run/internal/observer"
 	"schism/scenario"
 	"schism/systems"
@@ -109,7 +110,7 @@ type run struct {
 
 	wrote       bool // clients have written, or are about to
 	exited      exitedNodes
-	killsBefore int64       // memoryKills at the start of the cluster
+	killsBefore int64       // for lack of memory, at the start of the cluster
 	halted      atomic.Bool // schism ended the run early
 	interrupted bool        // an interrupt did so, which the history says
 }
@@ -252,7 +253,7 @@ func (r *run) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.began, r.killsBefore = time.Now(), memoryKills()
+	r.began, r.killsBefore = time.Now(), machine.MemoryKills()
 	r.id = runID(r.began)
 	if err := r.s.LackingOn(r.runtime); err != nil {
 		return fmt.Errorf("the %s runtime lacks faults of the scenario: %w", r.runtime.Name(), err)

@@ -100,12 +100,15 @@ func (r *Reader) AwaitRecovery(ctx context.Context) error {
 	}
 }
 
+// NoService is a part of each report of a node or a cluster that has not come back.
+const NoService = "still does not serve"
+
 // report reports what does not serve. With a doubt, that only makes the run unknown.
 func (p *prober) report(ctx context.Context, failures []failure, waited time.Duration, doubt string) {
 	whole := slices.ContainsFunc(failures, func(f failure) bool { return f.node == wholeCluster })
 	for _, f := range failures {
 		i := cluster.Incident{Node: f.node, Kind: history.NotRecovered,
-			What: fmt.Sprintf("still does not serve %v after the last fault: %s", waited, f.why)}
+			What: fmt.Sprintf("%s %v after the last fault: %s", NoService, waited, f.why)}
 		switch {
 		case f.node == wholeCluster:
 			i.What = "the cluster " + i.What
