@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/lazy"
 	"schism/nemesis"
 	"schism/run/internal/census"
 	"schism/scenario"
@@ -15,8 +17,8 @@ import (
 
 // The length of a run that strikes at moments.
 const (
-	momentsPerRun   = 4
-	usualWait       = 8 * time.Second // for a moment that may not depend on a fault
+	momentsPerRun   = 6
+	usualWait       = 4 * time.Second // for a moment that may not depend on a fault
 	longestWait     = 30 * time.Second
 	longestProvoker = 40 * time.Second
 )
@@ -30,19 +32,20 @@ func (d *draft) withMoments(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	own := *d // what the other runs draw does not depend on this attempt
 	own.random = rand.New(rand.NewPCG(d.calm.Seed, 0))
 	w := own.writer(kinds)
+	w.beat = cmp.Or(w.election, w.beat) // no time-out matters here
 	due, calls := d.lessons.moments.only(false), d.lessons.moments.only(true)
 	if len(calls) == 0 && n < 3*groupSize { // only a run on disks that can fail shows calls
 		calls = moments{{Kind: census.Kind{Call: "fsync *"}}}
 	}
-	disks := len(d.ofDisks) > 0 && !d.diskless.Load()
-	if disks && len(calls) > 0 && (len(due) == 0 || calls[0].Tried == 0 || w.chance(50)) {
-		due, w.kinds = calls, slices.Concat(kinds, d.ofDisks)
+	if len(d.ofDisks) > 0 && !d.diskless.Load() && len(calls) > 0 {
+		due, w.kinds = inTurn(calls, due), slices.Concat(kinds, d.ofDisks)
 	}
-	if len(due) == 0 || due[0].Tried > 0 && n/groupSize%2 == 1 {
+	due = due[:min(len(due), momentsPerRun)]
+	if !slices.ContainsFunc(due, func(m *moment) bool { return m.Tried == 0 }) && n/groupSize%2 == 1 {
 		return nil
 	}
 	var steps []string
-	for _, m := range due[:min(len(due), momentsPerRun)] {
+	for _, m := range due {
 		if step, ok := w.atMoment(m); ok && w.length < 3*enoughTime {
 			steps = append(steps, step, w.recovery(1))
 		}
@@ -57,6 +60,15 @@ func (d *draft) withMoments(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	w.writeOnce(30)
 	one, _ := own.with("[" + w.inOrder(steps) + "]") // else the run has episodes
 	return one
+}
+
+// inTurn takes the elements of two lists in turn. A system with many kinds of calls thus gets
+// strikes at its lines too, and the other way round.
+func inTurn(a, b moments) (all moments) {
+	for ; len(a) > 0; a, b = b, a[1:] {
+		all = append(all, a[0])
+	}
+	return append(all, b...)
 }
 
 // atMoment writes steps that provoke a moment, wait for it, and strike.
@@ -75,22 +87,36 @@ func (w *writer) atMoment(m *moment) (steps string, ok bool) {
 		until = m.until(nemesis.Selector("nodes of " + provoker))
 	}
 	wait := fmt.Sprintf("until: %s, within: %v, name: %s", until, within, name)
+	steps = "{" + wait + "}, " + strike
 	switch fault := cause.Fault + ", name: " + provoker; {
-	case cause.Fault == "":
-		return "{" + wait + "}, " + strike, true
-	case cause.Lasted == 0:
-		return during(fault, "{"+wait+"}", strike), true
-	default:
+	case cause.Fault != "" && cause.Lasted > 0:
 		lasted := min(cause.Lasted, longestProvoker)
 		w.length += lasted
-		return during(fault, fmt.Sprintf("{wait: %v}", lasted), "{"+wait+", end: "+provoker+"}", strike), true
+		absence := fmt.Sprintf("{wait: %v}", lasted)
+		if lasted >= time.Second {
+			absence = w.busy(absence)
+		}
+		return during(fault, absence, "{"+wait+", end: "+provoker+"}", strike), true
+	case cause.Fault != "":
+		steps = during(fault, steps)
 	}
+	return w.busy(steps), true
+}
+
+// busy raises the load during some steps, if the system takes that. Then a node that is away falls
+// far behind, and the next snapshot comes soon.
+func (w *writer) busy(steps string) string {
+	const rate = 400
+	if now := w.calm.Workload.Rate; !w.has("load") || len(w.lessons.set) > 0 || now == 0 || now >= rate {
+		return steps
+	}
+	return during(fmt.Sprintf("load: %d/s", rate), steps)
 }
 
 // waitFor returns how long a step waits for a moment. A kind that does not only come in recoveries
 // may come from time to time, like a snapshot, and its cause may be chance. Each miss adds time.
 func (w *writer) waitFor(m *moment, c census.Cause) time.Duration {
-	within := c.Within + 3*w.beat + time.Second
+	within := max(c.Within, 3*w.beat) + time.Second
 	if c.Recovery {
 		within += w.lessons.start.Round(time.Second)
 	}
@@ -100,6 +126,9 @@ func (w *writer) waitFor(m *moment, c census.Cause) time.Duration {
 	return min(within*time.Duration(1+m.Missed), longestWait)
 }
 
+// anyNode matches the selector `one` in a fault.
+var anyNode = lazy.Regexp(`([ \[>])one($|[,\]}<]|->)`)
+
 // cause chooses what is to provoke a moment: the causes that the run can have take turns. Its Fault
 // is empty if there is none. A line that came without a fault may have been part of the first
 // start, so its first strike has one if it can.
@@ -108,6 +137,9 @@ func (w *writer) cause(m *moment) (census.Cause, nemesis.Class) {
 	for i := range m.Causes {
 		c := m.Causes[(m.Struck+i)%len(m.Causes)]
 		longest = max(longest, c.Within)
+		if w.elects { // that node may have led, and a leader that is replaced does all that a follower does
+			c.Fault = anyNode().ReplaceAllString(c.Fault, "${1}leader$2")
+		}
 		name, nodes, _ := strings.Cut(c.Fault, ":")
 		if name == "power-loss" && !w.may(name) {
 			name, c.Fault = "kill", "kill:"+nodes

@@ -43,6 +43,11 @@ func (h *hunt) control(ctx context.Context, f *Finding, now *small) error {
 		if slices.Contains(f.Rejected, c.Attempt) {
 			continue
 		}
+		h.locked(func() { // such runs are not valid, so they cannot make a control
+			if h.ends.anomaly = f.Anomalies[0]; f.stuck() {
+				h.ends.giveUp = 3 * h.state.Learned.usualRecovery(c.s)
+			}
+		})
 		t, err := h.repeat(ctx, f, c.s, "a control "+c.What, func(t tally) int {
 			if t.valid+t.vacuous < t.runs || t.vacuous > runs/2 {
 				return 0

@@ -35,7 +35,7 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 			return r, err
 		}
 		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}}
-		h := &hunt{space: &space{}, o: options(t, 2), play: play, state: &State{}}
+		h := &hunt{space: &space{}, o: options(t, 2), play: play, state: &State{}, jobs: newJobs(2)}
 		if err := errors.Join(h.count(t.Context(), f, now), h.control(t.Context(), f, now)); err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,7 @@ func TestControl_TooRare(t *testing.T) {
 	}
 	for failed, want := range map[int]string{0: "", 2: "", 3: "without faults"} {
 		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Failed: failed, Of: 30}
-		h := &hunt{space: &space{}, o: options(t, 2), play: play, state: &State{}}
+		h := &hunt{space: &space{}, o: options(t, 2), play: play, state: &State{}, jobs: newJobs(2)}
 		if err := h.control(t.Context(), f, now); err != nil {
 			t.Fatal(err)
 		}

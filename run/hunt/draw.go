@@ -27,7 +27,8 @@ type lessons struct {
 	without []string      // kinds of faults to leave out, unless no others are left
 	moments moments       // at which to strike, the most urgent first
 	leader  leadership
-	timing  bool // this run is to time failovers
+	lot     func() int // chooses the shape of the next episode; nil: chance does
+	timing  bool       // this run is to time failovers
 }
 
 // draw returns the scenario of the nth run of a hunt that has learned nothing.

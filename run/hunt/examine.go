@@ -50,8 +50,11 @@ func (f *Finding) cost(seen *sighting) time.Duration {
 	if f.Steps == 0 && seen != nil {
 		cost = 2 * seen.Took
 	}
-	if f.Stage == shrinkingFaults {
-		cost /= 2
+	switch {
+	case f.Stage == shrinkingFaults:
+		return cost / 2
+	case f.Stage == counting && f.stuck():
+		return turn
 	}
 	return cost
 }
@@ -61,17 +64,12 @@ func (h *hunt) fixed(n int) bool { return h.state.Seen[n] != nil && h.state.Seen
 // examineAll examines findings, a step at a time, until none is left or ctx ends. A later start of
 // the hunt goes on with the smallest scenario so far.
 func (h *hunt) examineAll(ctx context.Context) error {
-	h.examining.Store(true)
-	defer h.examining.Store(false)
 	defer h.locked(func() { h.doing = "" })
-	for last := (*Finding)(nil); ; {
+	for {
 		h.update(h.reassign)
 		f := h.next()
 		if f == nil || ended(ctx) {
 			return nil
-		}
-		if f != last { // its runs may need much more of the machine
-			last, h.extra = f, 0
 		}
 		began := time.Now()
 		err := h.examine(ctx, f)
@@ -107,11 +105,15 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 // they were only lucky, the finding returns to its first scenario. If the anomaly has become
 // rare, the scenario gets more rounds, and is counted again.
 func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
+	runs := lastCheck
+	if f.stuck() {
+		runs = stuckCheck
+	}
 	t, err := h.repeat(ctx, f, now.s, "how often its smallest scenario fails", func(t tally) int {
-		if t.found == 0 && t.runs >= lastCheck { // it is rare, but it has come back before
-			return 3*lastCheck - t.runs
+		if t.found == 0 && t.runs >= runs { // it is rare, but it has come back before
+			return 3*runs - t.runs
 		}
-		return lastCheck - t.runs
+		return runs - t.runs
 	})
 	if err != nil {
 		return err
@@ -143,7 +145,9 @@ func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
 func (h *hunt) adopt(f *Finding, s *small, t tally, also func()) (err error) {
 	h.update(func() {
 		next := *f
-		next.Failed, next.Of = t.found, t.runs
+		if next.Failed, next.Of = t.found, t.runs; t.unproved {
+			next.Failed, next.Of = 0, 0
+		}
 		if t.last != nil {
 			next.Message = message(t.last, f.Anomalies[0])
 			err = errors.Join(os.RemoveAll(h.path(f.Name)), os.Rename(h.foundDir(), h.path(f.Name)))
@@ -194,7 +198,7 @@ func (h *hunt) writeFirst(f *Finding) {
 
 // write writes the scenario of a finding.
 func (h *hunt) write(f *Finding, s *small) error {
-	often := fmt.Sprintf("Run %d of a hunt found it. This file has not run yet.", f.Runs[0])
+	often := fmt.Sprintf("Run %d of a hunt found it. The hunt has not counted how often this file does.", f.Runs[0])
 	if f.Of > 0 {
 		often = fmt.Sprintf("%d of %s of this file found %s.", f.Failed, checker.ShowCount(f.Of, "run"), f.Anomalies[0])
 	}

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	"golang.org/x/sync/semaphore"
 
 	"schism/checker"
 	"schism/cluster"
@@ -60,14 +59,11 @@ type hunt struct {
 	began time.Time
 	spent time.Duration // before this start
 
-	jobs      *semaphore.Weighted // each run holds one
-	examiner  atomic.Bool         // a worker examines findings, or waits for the jobs to do so
-	examining atomic.Bool         // it has these jobs
-	extra     int                 // repetitions that it runs beyond them
-	wanted    string              // the anomaly at which they end; empty: none
-	limit     time.Duration       // after which they end without it; 0: none
-	ahead     atomic.Int64        // how much longer the hunt has searched than examined, as a time.Duration
-	playing   sync.Map            // when each run that goes on began, by its directory
+	jobs    *jobs
+	ends    shortcuts     // of the repetitions that go on
+	ahead   atomic.Int64  // how much longer the hunt has searched than examined, as a time.Duration
+	lots    atomic.Uint64 // see nextLot
+	playing sync.Map      // when each run that goes on began, by its directory
 
 	mu       sync.Mutex // guards the rest
 	state    *State
@@ -105,7 +101,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
 		h.locked(func() { o.StopOnAnomaly = !h.state.looksPast(s) })
 	} else {
-		o.StopAt = h.wanted
+		o.StopAt, o.GiveUp = h.ends.anomaly, h.ends.giveUp
 	}
 	outcome, err := run.Run(ctx, s, o)
 	if err != nil {
@@ -138,45 +134,51 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 		return nil
 	})
 	if h.o.UseIdle {
-		workers.Go(func() error { return h.fill(ctx, stop) })
-	}
-	for range h.o.Jobs {
 		workers.Go(func() error {
-			defer stop()
-			return h.work(ctx)
+			h.jobs.fill(ctx, h.o.Jobs, h.room)
+			return nil
 		})
 	}
+	h.dispatch(ctx, workers)
+	stop()
 	return workers.Wait()
 }
 
-// work searches, or examines findings if no other worker does so.
-func (h *hunt) work(ctx context.Context) (err error) {
-	wanted := func() bool { return !h.examining.Load() && h.next() != nil }
-	for !ended(ctx) && err == nil {
-		switch found := h.next() != nil; {
+// dispatch gives each free job to the search, and starts the examiner, until the hunt is over.
+func (h *hunt) dispatch(ctx context.Context, workers *errgroup.Group) {
+	var examining atomic.Bool
+	waits := func() bool { return !examining.Load() && h.next() != nil }
+	examine := func(on bool) {
+		examining.Store(on)
+		h.jobs.change(func() { h.jobs.examining = on })
+	}
+	for !ended(ctx) {
+		changed := h.jobs.next()
+		switch found := waits(); {
 		case found && h.o.StopOnAnomaly:
-			return nil
-		case found && h.examiner.CompareAndSwap(false, true):
-			err = h.with(ctx, h.width(), func() error { return h.examineAll(ctx) })
-			h.examiner.Store(false)
+			return
+		case found:
+			examine(true)
+			workers.Go(func() error {
+				err := h.examineAll(ctx)
+				examine(err != nil) // the hunt ends with that error
+				return err
+			})
+		case h.jobs.take(searching):
+			workers.Go(func() error {
+				err := h.runGroup(ctx, func() bool { return waits() || h.jobs.crowded() })
+				if err == nil {
+					h.jobs.giveBack(searching)
+				}
+				return err
+			})
 		default:
-			err = h.with(ctx, 1, func() error { return h.runGroup(ctx, wanted) })
+			select {
+			case <-changed:
+			case <-ctx.Done():
+			}
 		}
 	}
-	return err
-}
-
-// width is how many jobs examine findings. The others go on searching. A single job does both in
-// turn: see catchUp.
-func (h *hunt) width() int { return max(1, h.o.Jobs/2) }
-
-// with calls do as soon as enough jobs are free, unless ctx ends first.
-func (h *hunt) with(ctx context.Context, jobs int, do func() error) error {
-	if h.jobs.Acquire(ctx, int64(jobs)) != nil {
-		return nil
-	}
-	defer h.jobs.Release(int64(jobs))
-	return do()
 }
 
 // catchUp lets a single job search until that has had more time than the repetitions.

@@ -118,7 +118,7 @@ func (h *hunt) choose(n int) (*scenario.Scenario, error) {
 			futile = learned.seldomUsed()
 		}
 		l = lessons{start: learned.Startup, set: h.eased(learned.Ease), without: append(h.avoided(random), futile...)}
-		l.moments, l.slower, l.leader = learned.Moments.due(), learned.Slower, learned.Leader
+		l.moments, l.slower, l.leader, l.lot = learned.Moments.due(), learned.Slower, learned.Leader, h.nextLot
 		// The other jobs do not wait for this run.
 		l.timing = n%(groupSize*max(1, h.o.Jobs)) == 1 && !l.leader.Known && l.leader.Tries < mostTries
 	})

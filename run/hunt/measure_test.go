@@ -17,7 +17,7 @@ var (
 	measure = flag.Duration("measure", 0, "search for each defect of TestMeasure for so long at most")
 	flat    = flag.Bool("flat", false, "compare: no fault strikes during another one")
 	seeds   = flag.Int("seeds", 3, "hunts for each defect")
-	jobs    = flag.Int("jobs", Jobs(process.Runtime{}), "runs at a time")
+	atATime = flag.Int("jobs", Jobs(process.Runtime{}), "runs at a time")
 	only    = flag.String("defects", strings.Join(missed, ","), "what to search for; none is the store without a defect")
 )
 
@@ -80,7 +80,7 @@ func search(t *testing.T, dir, base, text, defect string, seed uint64) string {
 	if defect != "none" {
 		state.Set = []string{"cluster.options.defects=[" + defect + "]"}
 	}
-	o := Options{Run: run.Options{Runtime: "process"}, Dir: dir, Jobs: *jobs, MaxDisk: 1 << 30,
+	o := Options{Run: run.Options{Runtime: "process"}, Dir: dir, Jobs: *atATime, MaxDisk: 1 << 30,
 		StopOnAnomaly: true, Flat: *flat, Say: t.Logf}
 	if err := Run(t.Context(), state, process.Runtime{}, o); err != nil {
 		t.Fatal(err)

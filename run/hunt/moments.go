@@ -130,8 +130,8 @@ func (all moments) only(calls bool) moments {
 	return slices.DeleteFunc(slices.Clone(all), func(m *moment) bool { return (m.Call != "") != calls })
 }
 
-// due returns copies of the moments that the hunt can provoke, the most urgent first: those that it
-// has tried least, and of these the rare ones. A line that may not come again waits longer.
+// due returns copies of the moments that the hunt can provoke, the most urgent first: those whose
+// turn it is, and of these the rare ones.
 func (all moments) due() (due moments) {
 	for _, m := range all {
 		own := *m
@@ -139,14 +139,21 @@ func (all moments) due() (due moments) {
 			due = append(due, &own)
 		}
 	}
-	turn := func(m *moment) int {
-		if m.Runs == 1 && m.Call == "" {
-			return m.Tried + m.Missed + 1
-		}
-		return m.Tried + m.Missed
-	}
-	slices.SortStableFunc(due, func(a, b *moment) int { return cmp.Or(turn(a)-turn(b), a.Count-b.Count) })
+	slices.SortStableFunc(due, func(a, b *moment) int { return cmp.Or(a.turn()-b.turn(), a.Count-b.Count) })
 	return due
+}
+
+// turn counts the attempts at a moment, and a miss twice. Two kinds begin one turn late: one that
+// may not come again, and one at which the files are mostly the same as at a neighbouring call.
+func (m *moment) turn() int {
+	turn := m.Tried + m.Missed
+	if m.Runs == 1 {
+		turn++
+	}
+	if m.Call != "" && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == m.After {
+		turn++
+	}
+	return turn
 }
 
 // rows describes the moments for the page: calls before lines, and rare ones first.

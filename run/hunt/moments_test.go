@@ -45,7 +45,7 @@ func TestMoments_Schedules(t *testing.T) {
 	if got := all.due().only(false)[0].Line; got != "sending a snapshot" {
 		t.Errorf("%q is due first", got)
 	}
-	space, provoked := surveyed(t, store), make(map[string]bool)
+	space, provoked := surveyed(t, store, "workload.rate=600/s"), make(map[string]bool)
 	for n := groupSize - 1; n < 12*groupSize; n += groupSize {
 		s, err := space.drawWith(lessons{moments: all.due()}, 1, n)
 		if err != nil {
@@ -69,7 +69,7 @@ func TestMoments_Schedules(t *testing.T) {
 		}
 	}
 	for _, want := range []string{"partition: [leader, rest] [until: {log: elected,",
-		"pause: one [wait 7s end: p", "until: {after: truncate, files: wal/*, at: nodes of p"} {
+		"pause: leader [wait 7s end: p", "until: {after: truncate, files: wal/*, at: nodes of p"} {
 		if !strings.Contains(fmt.Sprint(provoked), want) {
 			t.Errorf("no schedule has %q: %v", want, provoked)
 		}
@@ -141,5 +141,29 @@ func TestRecoveries(t *testing.T) {
 			strings.Contains(all, "power-loss") != (without == nil) {
 			t.Errorf("without %v, the steps are %s", without, all)
 		}
+	}
+}
+
+// Many kinds of calls do not keep a hunt from the lines. Calls that show the same files wait.
+func TestMoments_LinesAndCalls(t *testing.T) {
+	space := surveyed(t, store, "workload.rate=100/s")
+	if len(space.ofDisks) == 0 {
+		testenv.Need(t, "fuse", errors.New("this machine has no disks that can fail"))
+	}
+	shown := census.Census{Kinds: []*census.Kind{{Line: "elected", Causes: []census.Cause{{Fault: "kill: one"}}}}}
+	for i := range 20 {
+		shown.Kinds = append(shown.Kinds, &census.Kind{Call: fmt.Sprint("rename f", i), Causes: []census.Cause{{}}})
+	}
+	var all moments
+	learnFrom(t, &all, shown)
+	s, err := space.drawWith(lessons{moments: all.due()}, 1, groupSize-1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var steps string
+	s.Nemesis.Each(func(step *nemesis.Step) { steps += step.String() + "; " })
+	if !regexp.MustCompile(`load: 400.*after: rename.*kill: leader.*log: elected`).MatchString(steps) ||
+		strings.Contains(steps, "before: rename") {
+		t.Errorf("the steps are %s", steps)
 	}
 }

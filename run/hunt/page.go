@@ -110,6 +110,8 @@ func (f *Finding) Messages() []string {
 // Often says how often the anomaly comes back.
 func (f *Finding) Often() string {
 	switch cameBack := f.Failed > 0 || f.Share > 0; {
+	case !f.Examined && cameBack && f.Of == 0:
+		return "It seems to come back. The hunt has not finished the smallest scenario, its count and its control."
 	case !f.Examined && cameBack:
 		return fmt.Sprintf("%d of %d runs of its scenario find it. The hunt has not finished the smallest scenario "+
 			"and its control.", f.Failed, f.Of)

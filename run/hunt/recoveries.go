@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,6 +41,7 @@ func (d draft) withRecoveries(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	if !w.may("kill") {
 		return nil
 	}
+	w.beat = cmp.Or(w.election, min(w.beat, time.Second)) // no time-out matters here
 	w.registers()
 	w.choose("workload.rate", "150/s")
 	w.writeOnce(30)

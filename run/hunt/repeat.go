@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"schism/checker"
@@ -23,6 +22,9 @@ const (
 
 // tally counts the runs of one scenario.
 type tally struct {
+	wanted, known string // the anomaly, and an earlier message of it
+	unproved      bool   // some runs only seemed to have it: see seemsStuck
+
 	found, valid, vacuous, runs int
 	shortest                    time.Duration // of the runs that did not find it
 	longest                     time.Duration // of those that did, with the start of the cluster
@@ -53,50 +55,106 @@ func (t tally) missing(enough, times int) int {
 // errOver means that the hunt ended during the runs, so they do not count.
 var errOver = errors.New("the hunt is over")
 
-// repeat runs a scenario as long as more returns a number of runs above 0. It counts the runs that
-// show the first anomaly of the finding. A run without a verdict counts as one that does not.
+// shortcuts end repetitions early. With the zero value, they run as `schism run` would run them.
+type shortcuts struct {
+	anomaly string        // ends a run
+	limit   time.Duration // of a whole run
+	giveUp  time.Duration // see run.Options
+}
+
+// trial is a repetition that is over. It has no result if it has no verdict.
+type trial struct {
+	dir    string
+	result *checker.Result
+	took   time.Duration
+}
+
+// repeat runs a scenario as long as more returns a number above 0, and at most that many times at
+// once. It counts the runs that show the first anomaly of the finding. A run without a verdict
+// counts as one that does not.
 func (h *hunt) repeat(
 	ctx context.Context, f *Finding, s *scenario.Scenario, why string, more func(tally) int,
-) (tally, error) {
-	var wanted, known string
-	h.locked(func() { h.doing, wanted, known = f.Name+": "+why, f.Anomalies[0], f.Message })
-	t := tally{messages: make(map[string]string), times: make(map[string]int)}
-	for more(t) > 0 {
-		if err := h.catchUp(ctx); err != nil {
-			return t, err
+) (t tally, err error) {
+	h.locked(func() { h.doing, t.wanted, t.known = f.Name+": "+why, f.Anomalies[0], f.Message })
+	t.messages, t.times = make(map[string]string), make(map[string]int)
+	needed, enough := context.WithCancel(ctx)
+	over, begun := make(chan trial), 0
+	defer func() {
+		enough()
+		for range begun - t.runs {
+			err = errors.Join(err, os.RemoveAll((<-over).dir))
+			h.jobs.giveBack(repeating)
 		}
-		before := readTicks()
-		results, times := h.together(ctx, s, min(h.width()+h.extra, more(t)))
-		if ended(ctx) {
-			return t, errOver
+		h.ends = shortcuts{}
+	}()
+	for more(t) > 0 && err == nil && !ended(ctx) {
+		changed := h.jobs.next()
+		if begun-t.runs < more(t) && h.jobs.take(repeating) {
+			err = h.catchUp(ctx)
+			go func(i int) { over <- h.try(needed, s, h.trialDir(i)) }(begun)
+			begun++
+			continue
 		}
-		if h.o.UseIdle && len(results) == h.width()+h.extra {
-			h.extra = extraRuns(h.extra, h.width(), before, readTicks())
-		}
-		for i, r := range results {
-			var err error
-			if t.runs++; r != nil && t.add(r, h.state.news(r), wanted, known) {
-				t.longest = max(t.longest, times[i])
-				err = errors.Join(os.RemoveAll(h.foundDir()), os.Rename(h.trialDir(i), h.foundDir()))
-			}
-			if err := errors.Join(err, os.RemoveAll(h.trialDir(i))); err != nil {
-				return t, err
-			}
+		select {
+		case one := <-over:
+			h.jobs.giveBack(repeating)
+			err = h.note(&t, one)
+		case <-changed:
+		case <-ctx.Done():
 		}
 	}
-	return t, nil
+	if ended(ctx) {
+		return t, errOver
+	}
+	return t, err
+}
+
+// try plays one repetition.
+func (h *hunt) try(ctx context.Context, s *scenario.Scenario, dir string) trial {
+	if h.ends.limit > 0 {
+		var stop func()
+		ctx, stop = context.WithTimeout(ctx, h.ends.limit)
+		defer stop()
+	}
+	if ended(ctx) {
+		return trial{dir: dir}
+	}
+	began := time.Now()
+	r, err := h.once(ctx, s, dir, nil)
+	if err != nil && !ended(ctx) {
+		h.o.Say("! a repetition has no verdict: %v", err)
+	}
+	h.ahead.Add(-int64(time.Since(began)))
+	return trial{dir, r, time.Since(began)}
+}
+
+// note counts a repetition. It keeps the directory of the last one that proves the anomaly.
+func (h *hunt) note(t *tally, one trial) error {
+	switch t.runs++; {
+	case one.result == nil:
+	case h.ends.giveUp > 0 && seemsStuck(one.result):
+		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
+	case t.add(one.result, h.state.news(one.result)):
+		t.longest = max(t.longest, one.took)
+		return errors.Join(os.RemoveAll(h.foundDir()), os.Rename(one.dir, h.foundDir()))
+	}
+	return os.RemoveAll(one.dir)
 }
 
 // sample is repeat for a scenario that the finding may adopt, which it returns. Its runs end as
 // soon as they have the anomaly.
 func (h *hunt) sample(ctx context.Context, f *Finding, c change, more func(tally) int) (*small, tally, error) {
-	h.locked(func() { h.fit(c.s) })
+	h.locked(func() {
+		if h.ends.anomaly = f.Anomalies[0]; f.stuck() {
+			h.ends.giveUp = h.state.Learned.usualRecovery(c.s)
+			hurry(c.s, h.ends.giveUp)
+		}
+		h.fit(c.s)
+	})
 	s, err := brief(c.s)
 	if err != nil {
 		return nil, tally{}, err
 	}
-	h.wanted = f.Anomalies[0]
-	defer func() { h.wanted = "" }()
 	t, err := h.repeat(ctx, f, c.s, c.What, more)
 	return s, t, err
 }
@@ -106,11 +164,10 @@ func took(r *checker.Result) time.Duration {
 	return time.Duration(r.Stats.Seconds * float64(time.Second))
 }
 
-// add counts a run with these anomalies, and reports whether the wanted one is among them. known
-// is an earlier message of that one.
-func (t *tally) add(r *checker.Result, anomalies []string, wanted, known string) bool {
-	switch same, sure := sameCrash(known, message(r, wanted)); {
-	case slices.Contains(anomalies, wanted) && (same || !sure):
+// add counts a run with these anomalies, and reports whether the wanted one is among them.
+func (t *tally) add(r *checker.Result, anomalies []string) bool {
+	switch same, sure := sameCrash(t.known, message(r, t.wanted)); {
+	case slices.Contains(anomalies, t.wanted) && (same || !sure):
 		t.found, t.last, t.shows = t.found+1, r, union(t.shows, anomalies)
 		for _, name := range anomalies {
 			t.messages[name] = message(r, name)
@@ -126,36 +183,9 @@ func (t *tally) add(r *checker.Result, anomalies []string, wanted, known string)
 	return false
 }
 
-// together plays a scenario several times at once, and says how long each run took. A run without a
-// verdict has no result.
-func (h *hunt) together(ctx context.Context, s *scenario.Scenario, n int) ([]*checker.Result, []time.Duration) {
-	if ctx.Err() != nil {
-		return nil, nil
-	}
-	if h.limit > 0 {
-		var stop func()
-		ctx, stop = context.WithTimeout(ctx, h.limit)
-		defer stop()
-	}
-	began, results, times := time.Now(), make([]*checker.Result, n), make([]time.Duration, n)
-	var all sync.WaitGroup
-	for i := range results {
-		all.Go(func() {
-			var err error
-			if results[i], err = h.once(ctx, s, h.trialDir(i), nil); err != nil && !ended(ctx) {
-				h.o.Say("! a repetition has no verdict: %v", err)
-			}
-			times[i] = time.Since(began)
-		})
-	}
-	all.Wait()
-	h.ahead.Add(-int64(time.Since(began)))
-	return results, times
-}
-
 // trials is the folder of the repetitions that go on. It is removed after them.
 const trials = "trials"
 
-// trialDir is the directory of one of the runs that go on at the same time.
+// trialDir is the directory of one of the repetitions of a scenario.
 func (h *hunt) trialDir(i int) string { return filepath.Join(h.o.Dir, trials, strconv.Itoa(i)) }
 func (h *hunt) foundDir() string      { return filepath.Join(h.o.Dir, trials, "found") }

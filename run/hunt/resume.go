@@ -8,8 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"schism/checker"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -25,7 +23,7 @@ func (h *hunt) load(ctx context.Context, state *State) error {
 		}
 	}
 	h.state, h.began, h.spent, h.running = state, time.Now(), state.Spent, make(map[int]bool)
-	h.jobs = semaphore.NewWeighted(int64(h.o.Jobs))
+	h.jobs = newJobs(h.o.Jobs)
 	if state.Format = format; state.Verdicts == nil {
 		state.Verdicts = make(map[string]int)
 	}

@@ -30,9 +30,11 @@ type writer struct {
 	// beat is the unit of all times: how long the system takes to notice that a node is gone. Bugs
 	// hide just below and just above it.
 	beat     time.Duration
+	election time.Duration // the beat of an election; 0: unknown
 	drift    float64       // of clocks, which the system tolerates
 	episodes int           // so far
 	length   time.Duration // of the sequence so far
+	again    bool          // all episodes are the same
 	round    int           // how often the hunt has been through all themes
 }
 
@@ -41,12 +43,14 @@ func (d *draft) writer(kinds []nemesis.Kind) *writer {
 	w.beat = pick(w.random, []time.Duration{300 * time.Millisecond, time.Second, 2 * time.Second})
 	// Time-outs have a random part, and the election takes time too.
 	measured := (d.lessons.leader.Failover * 3 / 4).Round(10 * time.Millisecond)
-	election := cmp.Or(d.calm.ElectionTimeout(), measured)
+	if election := cmp.Or(d.calm.ElectionTimeout(), measured); election > 0 {
+		w.election = max(min(election, 5*time.Second), d.calm.Timeouts.Election, 150*time.Millisecond)
+	}
 	// A system may notice other failures much later than the one that was timed.
 	if d.calm.ElectionTimeout() > 0 || measured > 0 && (measured > w.beat || w.chance(80)) {
-		w.beat = max(min(election, 5*time.Second), d.calm.Timeouts.Election, 150*time.Millisecond)
+		w.beat = w.election
 	}
-	w.elects = election > 0 && d.aims() && len(d.calm.Nodes()) >= fewestNodes
+	w.elects = w.election > 0 && d.aims() && len(d.calm.Nodes()) >= fewestNodes
 	return w
 }
 
@@ -109,9 +113,10 @@ func ofClasses(kinds []nemesis.Kind, classes []nemesis.Class) []nemesis.Kind {
 // on a disk shows only at the next start, so some are followed by a crash.
 func (w *writer) episodeSteps() (steps []string) {
 	w.length = 0
-	again, seed := w.chance(10), w.random.Uint64()
+	w.again = w.chance(10)
+	seed := w.random.Uint64()
 	for i := 0; i < mostEpisodes && w.length < enoughTime; i++ {
-		if again {
+		if w.again {
 			w.random = rand.New(rand.NewPCG(seed, 0))
 		}
 		steps = append(steps, w.episode(), w.recovery(1))
@@ -125,7 +130,7 @@ func (w *writer) episodeSteps() (steps []string) {
 // crashShare is the percentage of runs that have only crashes of one kind. A slow system has few
 // runs with few episodes in a hunt, so it needs a larger share for the same number of crashes.
 func (w *writer) crashShare() int {
-	if w.beat < time.Second {
+	if cmp.Or(w.election, w.beat) < time.Second {
 		return 5
 	}
 	return 25
@@ -136,11 +141,16 @@ func (w *writer) crashShare() int {
 func (w *writer) crashes(kind string) string {
 	var steps []string
 	for range crashRounds {
-		nodes := pick(w.random, []nemesis.Selector{nemesis.One, nemesis.One, nemesis.All})
+		nodes := pick(w.random, []nemesis.Selector{nemesis.One, nemesis.All})
 		if kind != "kill" {
 			kind = w.powerLoss()
 		}
-		steps = append(steps, "{"+kind+": "+string(nodes)+", for: 100ms}", w.recovery(min(3, 3/w.beat.Seconds())))
+		steps = append(steps, "{"+kind+": "+string(nodes)+", for: 100ms}")
+		seconds := pick(w.random, []float64{0.2, 0.5, 1.5}) // of writes until the next crash
+		if !w.writesEverywhere() {                          // nothing shows when they begin
+			seconds = 3
+		}
+		steps = append(append(steps, w.untilWritten()...), w.recovery(seconds/w.beat.Seconds()))
 	}
 	return w.inOrder(steps)
 }

@@ -52,6 +52,9 @@ func (w *writer) episode() string {
 
 func (e *episode) shaped() string {
 	lot := e.random.IntN(100)
+	if e.lessons.lot != nil && !e.again {
+		lot = e.lessons.lot()
+	}
 	for _, s := range shapes {
 		if lot -= s.percent; lot >= 0 || e.base.Flat {
 			continue
@@ -62,6 +65,13 @@ func (e *episode) shaped() string {
 		break
 	}
 	return e.nested()
+}
+
+// nextLot returns a number below 100 that is far from the last ones. A hunt on a slow system has
+// only a few dozen episodes, and random lots would leave some shapes out.
+func (h *hunt) nextLot() int {
+	const step = 61 // close to the golden ratio
+	return int((h.state.Seed + h.lots.Add(step)) % 100)
 }
 
 // can reports whether a shape can have all these kinds of faults.

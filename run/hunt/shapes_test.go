@@ -66,3 +66,20 @@ func TestShapes(t *testing.T) {
 		t.Errorf("clients that never retry get %q", all)
 	}
 }
+
+// Any 41 episodes in a row have each shape.
+func TestNextLot(t *testing.T) {
+	for seed := range uint64(100) {
+		h, from := &hunt{state: &State{Seed: seed}}, 0
+		var lots []int
+		for range 41 {
+			lots = append(lots, h.nextLot())
+		}
+		for i, s := range shapes {
+			if !slices.ContainsFunc(lots, func(lot int) bool { return from <= lot && lot < from+s.percent }) {
+				t.Errorf("seed %d leaves out shape %d", seed, i)
+			}
+			from += s.percent
+		}
+	}
+}

@@ -133,8 +133,7 @@ func (f *Finding) patience() time.Duration {
 func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
-	h.limit = f.patience()
-	defer func() { h.limit = 0 }()
+	h.ends.limit = f.patience()
 	next, t, err := h.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times) })
 	if err != nil {
 		return err

@@ -1,0 +1,102 @@
+package hunt
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"schism/internal/wait"
+	"schism/run/internal/machine"
+)
+
+// jobs limits how many runs go on at a time, and divides them between the search and the
+// repetitions of a finding.
+type jobs struct {
+	mu        sync.Mutex
+	size      int
+	examining bool // half of the jobs are kept for repetitions
+	taken     [2]int
+	changed   chan struct{}
+}
+
+// use is what a job is taken for.
+type use int
+
+const (
+	searching use = iota
+	repeating
+)
+
+func newJobs(size int) *jobs { return &jobs{size: size, changed: make(chan struct{})} }
+
+// share returns how many jobs may have a use. A single job has both in turn: see catchUp.
+func (j *jobs) share(u use) int {
+	switch half := max(1, j.size/2); {
+	case u == repeating:
+		return half
+	case j.examining:
+		return j.size - half
+	}
+	return j.size
+}
+
+// take takes a job if one is free.
+func (j *jobs) take(u use) (ok bool) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if ok = j.taken[u] < j.share(u) && j.taken[searching]+j.taken[repeating] < j.size; ok {
+		j.taken[u]++
+	}
+	return ok
+}
+
+// next returns a channel that the next change closes.
+func (j *jobs) next() <-chan struct{} {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.changed
+}
+
+func (j *jobs) giveBack(u use) { j.change(func() { j.taken[u]-- }) }
+
+// crowded reports whether the search must give a job back.
+func (j *jobs) crowded() bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.taken[searching] > j.share(searching)
+}
+
+func (j *jobs) change(do func()) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	do()
+	close(j.changed)
+	j.changed = make(chan struct{})
+}
+
+// fill adds jobs while the machine has room, and removes them when it is busy, until ctx ends. A
+// run of a slow or a stuck system mostly waits, and nothing says beforehand how many of them fit.
+func (j *jobs) fill(ctx context.Context, usual int, room func() float64) {
+	// With less idle time, clients miss short anomalies.
+	const every, leastIdle, enoughIdle, mostTimes = 3 * time.Second, 0.2, 0.35, 4
+	for wait.For(ctx, every) {
+		switch idle := room(); {
+		case idle >= enoughIdle:
+			j.change(func() { j.size = min(j.size+max(1, usual/4), mostTimes*usual) })
+		case idle < leastIdle:
+			j.change(func() { j.size = max(j.size-max(1, usual/4), usual) })
+		}
+	}
+}
+
+// room returns a function that says which share of the processors was idle since its last call.
+// That is 0 if half of the memory is in use.
+func room() func() float64 {
+	meter := machine.NewMeter()
+	return func() float64 {
+		if idle := meter.Idle(); machine.HalfFree() {
+			return idle
+		}
+		return 0
+	}
+}

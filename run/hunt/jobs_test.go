@@ -1,0 +1,81 @@
+package hunt
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/checker"
+	"schism/scenario"
+)
+
+// The less of the machine a run needs, the more of them search at a time.
+func TestHunt_FillsTheMachine(t *testing.T) {
+	in := fixed(t)
+	for needs, want := range map[float64]int{0.4: 2, 0.25: 3, 0.01: 8} {
+		synctest.Test(t, func(t *testing.T) {
+			h, running, most := &hunt{space: in, o: options(t, 2)}, 0, 0
+			h.o.UseIdle = true
+			h.room = func() (idle float64) {
+				h.locked(func() { idle = 1 - needs*float64(running) })
+				return idle
+			}
+			h.play = func(context.Context, *scenario.Scenario, string, *reuse) (*checker.Result, error) {
+				h.locked(func() { running, most = running+1, max(most, running+1) })
+				defer h.locked(func() { running-- })
+				time.Sleep(29 * time.Second)
+				return &checker.Result{Verdict: checker.Valid}, nil
+			}
+			if err := h.run(t.Context(), &State{For: 50 * time.Second, Seed: 1}); err != nil || most != want {
+				t.Errorf("runs that need %v of the machine: %d at a time, want %d; error: %v", needs, most, want, err)
+			}
+		})
+	}
+}
+
+// Repetitions get half of the jobs, but only as the search gives them back.
+func TestJobs(t *testing.T) {
+	j := newJobs(5)
+	all := func(u use) (n int) {
+		for j.take(u) {
+			n++
+		}
+		return n
+	}
+	if n := all(searching); n != 5 || j.crowded() {
+		t.Fatalf("the search gets %d jobs; crowded: %t", n, j.crowded())
+	}
+	if j.examining = true; all(repeating) > 0 || !j.crowded() {
+		t.Fatal("the search is not asked to make room")
+	}
+	for range 5 {
+		j.giveBack(searching)
+	}
+	if search, repeat := all(searching), all(repeating); search != 3 || repeat != 2 {
+		t.Errorf("%d jobs search and %d repeat, want 3 and 2", search, repeat)
+	}
+}
+
+// A slow repetition holds up no other one, and ends when the others have decided.
+func TestRepeat_SlowRun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		system := lasting(time.Second, buggy(on("lost-write", "kill")))
+		h := seenIn(t, system, "{kill: one, for: 1s}")
+		h.jobs = newJobs(4)
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+			if dir == h.trialDir(0) {
+				<-ctx.Done()
+				return nil, ctx.Err()
+			}
+			return system(ctx, s, dir, on)
+		}
+		f, began := h.state.Findings[0], time.Now()
+		if err := h.examine(t.Context(), f); err != nil || f.Failed != 3 || time.Since(began) != 3*time.Second {
+			t.Errorf("after %v: %s %v", time.Since(began), f.Often(), err)
+		}
+		if h.jobs.taken[repeating] != 0 {
+			t.Error("a job is still taken")
+		}
+	})
+}

@@ -1,0 +1,43 @@
+package hunt
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"schism/checker"
+	"schism/nemesis"
+	"schism/run/internal/final"
+	"schism/scenario"
+)
+
+// A run needs minutes to prove that a system does not come back, and shrinking needs dozens of
+// runs. So these only wait for seconds, and then count the system as stuck. That proves nothing:
+// only whole runs give a finding its count, its report and its control.
+
+// stuckCheck is how often the smallest scenario of such a finding runs.
+const stuckCheck = 4
+
+// stuck reports whether the finding is a system or a node that runs, but does not serve again.
+func (f *Finding) stuck() bool { return strings.Contains(f.Message, final.NoService) }
+
+// seemsStuck reports whether a run gave up its wait for the system.
+func seemsStuck(r *checker.Result) bool {
+	return slices.ContainsFunc(r.Incidents, func(text string) bool { return strings.Contains(text, final.NoService) })
+}
+
+// usualRecovery returns a time in which the system comes back if it is not stuck.
+func (l *experience) usualRecovery(s *scenario.Scenario) time.Duration {
+	usual := max(3*time.Second, 4*l.Leader.Failover, 6*s.ElectionTimeout(), 2*l.Startup)
+	return (usual << l.Slower).Round(time.Second)
+}
+
+// hurry shortens the waits for a system that may be stuck.
+func hurry(s *scenario.Scenario, usual time.Duration) {
+	waits := []string{"leader", "leader changed", "written", "recovered"}
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if slices.Contains(waits, step.Until.String()) && s.Workload.LargestValue == 0 && len(s.Limits.Service) == 0 {
+			step.For = min(step.For, 2*usual+s.Workload.Timeout)
+		}
+	})
+}

@@ -1,0 +1,74 @@
+package hunt
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/checker"
+	"schism/run/internal/final"
+	"schism/scenario"
+)
+
+// stuckAfter returns a hunt that has seen a system stuck after a pause and a kill. After the fault
+// forever it never comes back, and after the fault long only late. whole counts the long waits.
+func stuckAfter(t *testing.T, forever, long string) (h *hunt, whole *int) {
+	const text = "the cluster " + final.NoService
+	system, whole := buggy(on(checker.NoRecovery, forever)), new(int)
+	h = seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+		r, err := system(ctx, s, dir, nil)
+		time.Sleep(time.Second)
+		switch stuck := len(r.Anomalies) > 0; {
+		case h != nil && h.ends.giveUp > 0 && (stuck || subset([]string{long}, faults(s))):
+			return &checker.Result{Incidents: []string{text}}, err
+		case stuck:
+			r.Anomalies[0].Message, *whole = text, *whole+1
+		}
+		return r, err
+	}, "{pause: one, meanwhile: [{kill: n1, for: 1s}]}, {until: written, within: 1m}")
+	*whole = 0
+	return h, whole
+}
+
+// Only the count waits for the proof, and no file has a count before that.
+func TestStuck_ShrinksQuickly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, whole := stuckAfter(t, "kill", "")
+		f := h.state.Findings[0]
+		h.o.Show = func(State) {
+			if f.Failed > *whole || exists(h.path(f.Name)) && *whole == 0 {
+				t.Errorf("%d runs have proved it, but: %s", *whole, f.Often())
+			}
+		}
+		if err := h.examineAll(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		now, err := h.read(f)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if *whole != stuckCheck || f.Failed != stuckCheck || f.Control != "without faults" ||
+			len(faults(now.s)) != 1 || !strings.Contains(string(now.text), "within: 7s") {
+			t.Errorf("after %d whole runs: %s\n%s", *whole, f.Often(), now.text)
+		}
+	})
+}
+
+// A system that is only slow after another fault misleads the shrinking, but not the user.
+func TestStuck_OnlySlow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, _ := stuckAfter(t, "pause", "kill")
+		f := h.state.Findings[0]
+		if err := replace(h.file(f), []byte("name: a\nnemesis: [{at: 1s, sequence: [{kill: n1, for: 1s}]}]")); err != nil {
+			t.Fatal(err)
+		}
+		if err := h.examineAll(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if got := faultsIn(t, h.file(f)); !f.Unshrunk || f.Failed != stuckCheck || got[0] != "pause" {
+			t.Errorf("the scenario has %v: %s", got, f.Often())
+		}
+	})
+}
