@@ -2,7 +2,9 @@ package register
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,6 +58,25 @@ func TestFrontier_ManyUnanswered(t *testing.T) {
 		h := &history.History{Operations: play(rand.New(rand.NewPCG(1, 2)), s)}
 		if c := (Checker{}).Check(t.Context(), h); c.Verdict != want {
 			t.Errorf("with %v lies: %v, want %v: %s", lies, c.Verdict, want, c.Message)
+		}
+	}
+}
+
+// During an outage, thousands of changes time out. Then a cas fails, and does not say what it
+// found: any of them may be the reason. But the old value cannot come back after that.
+func TestFrontier_OutageAndVagueCAS(t *testing.T) {
+	for last, want := range map[string]checker.Verdict{"2500": checker.Valid, "1": checker.Invalid} {
+		lines := []string{"c1 n write x 1", "c1 ok"}
+		for v := 10; v < 3000; v++ {
+			change := []string{"write x", "cas x 1"}[v%2]
+			lines = append(lines, fmt.Sprintf("c%d n %s %d", v, change, v), fmt.Sprintf("c%d info", v))
+		}
+		lines = append(lines, "c1 n read x", "c1 ok 1", "c1 n cas x 1 2", "c1 mismatch", "c1 n read x", "c1 ok "+last)
+		for i := range lines {
+			lines[i] = fmt.Sprint(i+1, " ", lines[i])
+		}
+		if c := (Checker{}).Check(t.Context(), script(t, strings.Join(lines, "\n"))); c.Verdict != want {
+			t.Errorf("the last read sees %s: %v, want %v: %s", last, c.Verdict, want, c.Message)
 		}
 	}
 }

@@ -61,6 +61,9 @@ func newJudgement(k *key) *judgement {
 		Advice:    "a history in which no value is written twice is always decided",
 		Beginning: func(n int) []porcupine.Operation { return forPorcupine(k.restrict(k.beginning(n)).tighten()) },
 	}
+	if k.unique && !k.exact {
+		j.Advice = "it is always decided without cas, or if a cas that fails reports the value that it found"
+	}
 	if k.unsupported == "" {
 		j.NewOwn = func() search.Search {
 			if s := newOrderSearch(k, usual); s != nil {

@@ -1,5 +1,7 @@
 package register
 
+import "slices"
+
 // tighten makes a key easier to search without changing whether it is linearizable. Unknown writes
 // that no operation can have observed are left out. Unknown writes that were observed return when
 // their earliest observer returned.
@@ -13,11 +15,13 @@ package register
 //     has a single writer.
 //   - A failed cas that does not report what it found observes any write, because the expected
 //     value was gone: write 1, an unknown write of 2, 'was not 1'. So nothing is left out of a key
-//     with such a result.
+//     with such a result. But values that no operation names are all the same to it. Unknown
+//     writes of them get one value, so a search only counts them.
 func (k *key) tighten() []op {
 	seen := k.firstObserved()
 	wanted := k.observable()
 	writer := k.soleWriters()
+	alike := k.alike()
 	ops := make([]op, 0, len(k.ops))
 	for i, o := range k.ops {
 		if o.unknown() {
@@ -27,10 +31,30 @@ func (k *key) tighten() []op {
 			if writer[o.to] == int32(i) {
 				o.ret = seen[o.to]
 			}
+			if o.writes() {
+				o.to = alike[o.to]
+			}
 		}
 		ops = append(ops, o)
 	}
 	return ops
+}
+
+// alike returns, by value, the first one that gives all operations the same results. That is the
+// value itself if an operation saw it or expected it.
+func (k *key) alike() []int32 {
+	named := make([]bool, k.values)
+	for i := range k.ops {
+		o := &k.ops[i]
+		named[o.from] = true // for a write, it is the initial value
+	}
+	alike, first := make([]int32, k.values), int32(slices.Index(named, false))
+	for v := range alike {
+		if alike[v] = first; named[v] {
+			alike[v] = int32(v)
+		}
+	}
+	return alike
 }
 
 // soleWriters returns, by value, the only operation that may have written it. It is none if there
