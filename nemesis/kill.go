@@ -41,10 +41,15 @@ type killNodes struct {
 func (k *killNodes) Describe() history.Fault { return k.struckBy(history.Down) }
 
 // Before returns an error if a node is already down: it would seem to prove the kill. That is
-// not so for one that is being added or upgraded, because the kill keeps it down for longer.
+// not so for one that is being added or upgraded, because the kill keeps it down for longer. Nor is
+// it for one that another fault keeps down, as long as some of the nodes are left to kill.
 func (k *killNodes) Before(ctx context.Context, e *Env) error {
 	down, err := k.filter(ctx, e, false)
-	if down = e.changing.free(down); err == nil && len(down) > 0 {
+	some := len(down) < len(k.nodes)
+	if down = e.changing.free(down); some && len(down) > 0 {
+		down = e.down.free(down)
+	}
+	if err == nil && len(down) > 0 {
 		err = fmt.Errorf("%s is already down", strings.Join(down, ", "))
 	}
 	return err

@@ -330,7 +330,8 @@ func TestKill_Overlap(t *testing.T) {
 		go func() {
 			done <- play(t, w, 10*time.Second, `nemesis:
   - {at: 1s, for: 4s, kill: n1}
-  - {at: 2s, for: 1s, kill: [n1, n3]}`)
+  - {at: 2s, for: 1s, kill: [n1, n3]}
+  - {at: 3100ms, for: 100ms, kill: n1}`)
 		}()
 		time.Sleep(4 * time.Second)
 		synctest.Wait()
@@ -343,9 +344,9 @@ func TestKill_Overlap(t *testing.T) {
 		if w.down["n1"] {
 			t.Error("n1 is down after the last kill")
 		}
-		// The second kill finds n1 already down, so it proves nothing there, and its proof must say so.
-		if !slices.Contains(lives[2], "proof=false") {
-			t.Errorf("the second kill: %v", lives[2])
+		// The second kill strikes n3. The third one finds nothing to kill, and its proof must say so.
+		if slices.Contains(lives[2], "proof=false") || !slices.Contains(lives[3], "proof=false") {
+			t.Errorf("the second kill: %v; the third one: %v", lives[2], lives[3])
 		}
 	})
 }

@@ -72,7 +72,8 @@ func (p *Partition) checkWith(nodes, outsiders []string, d *strictyaml.Document)
 	}
 	checkDisjoint(p, p.Groups, nodes, outsiders, d)
 	if total, rest := sizes(p.Groups, len(nodes), outsiders); !rest && total < len(nodes) {
-		d.Errorf("add a group rest", []any{p}, "the groups have only %d of %d nodes", total, len(nodes))
+		d.Errorf("add a group rest, or use cut for single links", []any{p},
+			"the groups have only %d of %d nodes", total, len(nodes))
 	}
 }
 

@@ -138,7 +138,7 @@ func TestDecode_Errors(t *testing.T) {
 		"- {at: 1s, partition: [leeder, rest]}": `s.yaml:2:26: "leeder" is neither ` +
 			`a selector nor one of the 5 nodes (did you mean leader?)`,
 		"- {at: 1s, partition: [n1, n2]}": "the groups have only 2 of 5 " +
-			"nodes (add a group rest)",
+			"nodes (add a group rest, or use cut for single links)",
 		"- {at: 1s, partition: [all]}": "a partition needs two groups or more",
 		"- {at: 1s, partition: [all, rest]}": "the groups need more nodes than " +
 			"the 5 of the cluster",
