@@ -85,10 +85,14 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 }
 
 // LastLines returns the last eight lines of a log between two offsets, indented for an error
-// message. A usage text does not count.
+// message. A usage text does not count, and of a crash only its first lines do.
 func LastLines(log io.ReaderAt, from, to int64) string {
 	const maxBytes, maxLines = 4 << 10, 8
 	text, err := io.ReadAll(io.NewSectionReader(log, max(from, to-longestUsage), min(to-from, longestUsage)))
+	if at := crash().FindIndex(text); at != nil {
+		lines := bytes.SplitAfter(text[at[0]:min(len(text), at[0]+maxBytes)], []byte("\n"))
+		text = bytes.Join(lines[:min(len(lines), maxLines)], nil)
+	}
 	text = withoutUsage(text)
 	text = bytes.TrimSpace(text[max(0, len(text)-maxBytes):])
 	if err != nil || len(text) == 0 {

@@ -58,3 +58,11 @@ func TestLastLines(t *testing.T) {
 		}
 	}
 }
+
+func TestLastLines_Crash(t *testing.T) {
+	log := "starting\npanic: a gap in the log\n\n" + strings.Repeat("main.f()\n\tmain.go:7\n", 500)
+	got := LastLines(strings.NewReader(log), 0, int64(len(log)))
+	if !strings.HasPrefix(got, "\n    panic: a gap in the log\n") || strings.Count(got, "\n") != 8 {
+		t.Errorf("got %s", got)
+	}
+}

@@ -149,15 +149,22 @@ func restarts(h *history.History, f *history.FaultLife) bool {
 // newLeaders returns the changes of leader between two times. Only polls show them, so their times
 // are not exact.
 func newLeaders(h *history.History, from, to time.Duration) (all []happening) {
-	last := make(map[string]history.Role)
+	last, heard := make(map[string]history.Role), make(map[string]history.Role) // heard skips silences
 	for _, e := range h.Roles {
 		var r history.Role
 		if json.Unmarshal(e.Value, &r) != nil || e.At() > to {
 			continue
 		}
-		was, known := last[e.Node]
-		if last[e.Node] = r; known && r.Role == "leader" && (was.Role != r.Role || was.Term != r.Term) && e.At() >= from {
-			all = append(all, happening{e.At(), fmt.Sprintf("%s became leader at about %.1f s", e.Node, e.At().Seconds())})
+		same := func(old history.Role) bool { return old.Role == r.Role && old.Term == r.Term }
+		if was, known := last[e.Node]; known && r.Role == "leader" && !same(was) && e.At() >= from {
+			did := "became leader"
+			if same(heard[e.Node]) { // it may never have stepped down
+				did = "answered as leader again"
+			}
+			all = append(all, happening{e.At(), fmt.Sprintf("%s %s at about %.1f s", e.Node, did, e.At().Seconds())})
+		}
+		if last[e.Node] = r; r.Role != "down" {
+			heard[e.Node] = r
 		}
 	}
 	return all

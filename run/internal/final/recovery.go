@@ -57,7 +57,7 @@ func (r *Reader) AwaitRecovery(ctx context.Context) error {
 	}
 	p := newProber(r, r.Always || r.IfUnknown && r.troubled && !r.Service.harmed)
 	suspects, limit := p.suspects(), 2*max(r.Slowest, r.Service.longest)
-	waiting.Next(ctx, fmt.Sprintf("the system to serve again, %v at most, longer on a busy machine",
+	waiting.Next(ctx, fmt.Sprintf("the system to serve again, for %v, or longer on a busy machine",
 		limit.Round(time.Second)))
 	var waited, had time.Duration // had is the part of the wait that counts
 	var failures []failure
