@@ -76,9 +76,14 @@ func (w *writer) atMoment(m *moment) (steps string, ok bool) {
 	w.episodes++
 	provoker, name := fmt.Sprintf("p%d", w.episodes), fmt.Sprintf("m%d", w.episodes)
 	cause, class := w.cause(m)
-	strike, ok := w.strikeAt(m, name, cause, class)
+	strike, lasts, ok := w.strikeAt(m, name, cause, class)
 	if !ok {
 		return "", false
+	}
+	if cause.Fault != "" && cause.Lasted == 0 && w.chance(50) { // the first victim is back first
+		strike = during(strike, "{end: "+provoker+"}", "{wait: "+lasts+"}")
+	} else {
+		strike = "{" + strike + ", for: " + lasts + "}"
 	}
 	within := w.waitFor(m, cause)
 	w.length += min(cause.Within, within) / 2
@@ -91,6 +96,9 @@ func (w *writer) atMoment(m *moment) (steps string, ok bool) {
 	switch fault := cause.Fault + ", name: " + provoker; {
 	case cause.Fault != "" && cause.Lasted > 0:
 		lasted := min(cause.Lasted, longestProvoker)
+		if m.Missed > 0 || w.chance(50) { // earlier faults may have left that node behind
+			lasted = max(lasted, w.time(failover)+2*time.Second)
+		}
 		w.length += lasted
 		absence := fmt.Sprintf("{wait: %v}", lasted)
 		if lasted >= time.Second {
@@ -144,6 +152,9 @@ func (w *writer) cause(m *moment) (census.Cause, nemesis.Class) {
 		if name == "power-loss" && !w.may(name) {
 			name, c.Fault = "kill", "kill:"+nodes
 		}
+		if name == "kill" && c.Lasted == 0 && w.may("pause") && w.chance(50) { // that node keeps its role
+			name, c.Fault = "pause", "pause:"+nodes
+		}
 		if w.may(name) || name == "" && (m.Call != "" || m.Struck > 0) {
 			return c, classOf(name)
 		}
@@ -184,7 +195,7 @@ func provokers(causes []census.Cause) (all []census.Cause) {
 			c.Fault = "kill:" + nodes
 		case strings.HasSuffix(name, "restart"):
 			c.Fault, c.Lasted = "kill: one", 100*time.Millisecond
-		case class == 0 || class == nemesis.Maintains || class == nemesis.StrainsNodes:
+		case class == 0 || class == nemesis.Maintains || class == nemesis.Changes || class == nemesis.StrainsNodes:
 			c = census.Cause{Within: c.Within}
 		}
 		all = append(all, c)
@@ -202,14 +213,16 @@ func crashesAt(call string, after bool) []string {
 	case call == cluster.CallCreate || call == cluster.CallWrite:
 		return []string{kill}
 	case call != cluster.CallFsync && after: // a whole power loss would undo the call
-		return []string{kill, torn, torn}
+		return []string{kill, kill, torn}
 	}
 	return []string{kill, kill, loss, loss, torn}
 }
 
-// strikeAt writes a fault for the moment with a name. It must be measurable inside a fault of
-// this class.
-func (w *writer) strikeAt(m *moment, name string, cause census.Cause, class nemesis.Class) (step string, ok bool) {
+// strikeAt writes a fault for the moment with a name, and how long it lasts. It must be measurable
+// inside a fault of this class.
+func (w *writer) strikeAt(
+	m *moment, name string, cause census.Cause, class nemesis.Class,
+) (strike, lasts string, ok bool) {
 	call, _, _ := strings.Cut(m.Call, " ")
 	faults := crashesAt(call, m.After)
 	if m.Call == "" && !strings.HasPrefix(cause.Fault, "pause:") {
@@ -220,7 +233,7 @@ func (w *writer) strikeAt(m *moment, name string, cause census.Cause, class neme
 	}
 	faults = slices.DeleteFunc(faults, func(f string) bool { return !w.may(f) })
 	if len(faults) == 0 {
-		return "", false
+		return "", "", false
 	}
 	own := nemesis.Selector("nodes of " + name)
 	fault, nodes := pick(w.random, faults), []nemesis.Selector{own, own}
@@ -234,10 +247,10 @@ func (w *writer) strikeAt(m *moment, name string, cause census.Cause, class neme
 	}
 	switch at := pick(w.random, nodes); fault {
 	case "partition":
-		return fmt.Sprintf("{partition: [%s, rest], for: %s}", at, w.spend(failover)), true
+		return fmt.Sprintf("partition: [%s, rest]", at), w.spend(failover), true
 	case "pause":
-		return fmt.Sprintf("{pause: %s, for: %s}", at, w.spend(failover)), true
+		return fmt.Sprintf("pause: %s", at), w.spend(failover), true
 	default:
-		return fmt.Sprintf("{%s: %s, for: %s}", fault, at, w.spend(pick(w.random, []float64{unnoticed, 1}))), true
+		return fmt.Sprintf("%s: %s", fault, at), w.spend(pick(w.random, []float64{unnoticed, 1})), true
 	}
 }

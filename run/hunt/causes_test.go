@@ -243,7 +243,8 @@ func TestNext_Order(t *testing.T) {
 
 // The first finding is finished although another one has a cheaper step.
 func TestNext_FaultsFirst(t *testing.T) {
-	begun, fresh := &Finding{Runs: []int{1}, Stage: counting, Spent: time.Minute}, &Finding{Runs: []int{2}}
+	begun, fresh := &Finding{Runs: []int{1}, Stage: counting, Spent: time.Minute, Took: time.Second, Share: 1},
+		&Finding{Runs: []int{2}}
 	h := &hunt{state: &State{Findings: []*Finding{fresh, begun}}}
 	if h.next() != begun {
 		t.Error("the first finding has to wait")
@@ -254,8 +255,8 @@ func TestNext_FaultsFirst(t *testing.T) {
 }
 
 func TestNext_QuickStepsFirst(t *testing.T) {
-	slow := &Finding{Runs: []int{1}, Stage: counting, Spent: 2 * time.Minute, Steps: 3}
-	quick := &Finding{Runs: []int{2}, Stage: counting, Spent: time.Minute, Steps: 6, Rare: true}
+	slow := &Finding{Runs: []int{1}, Stage: counting, Took: 20 * time.Second, Share: 1}
+	quick := &Finding{Runs: []int{2}, Stage: counting, Took: 5 * time.Second, Share: 0.5, Rare: true}
 	h := &hunt{state: &State{Findings: []*Finding{{Runs: []int{3}}, slow, quick, {Examined: true, Share: 1}},
 		Seen: map[int]*sighting{3: {Took: time.Minute}}}}
 	if h.next() != quick {

@@ -46,9 +46,9 @@ func (h *hunt) next() *Finding {
 // cost estimates the time of the next step of a finding, whose first run is seen. A step that
 // shrinks faults counts half, because it may show that two findings are one.
 func (f *Finding) cost(seen *sighting) time.Duration {
-	cost := f.Spent / time.Duration(max(1, f.Steps))
-	if f.Steps == 0 && seen != nil {
-		cost = 2 * seen.Took
+	cost := f.Took * time.Duration(tries(f.Share))
+	if f.Share == 0 && seen != nil { // what few runs have shown often needs all attempts to come back
+		cost = seen.Took * time.Duration(tries(min(1, float64(len(f.Runs))/4)))
 	}
 	switch {
 	case f.Stage == shrinkingFaults:
@@ -73,7 +73,7 @@ func (h *hunt) examineAll(ctx context.Context) error {
 		}
 		began := time.Now()
 		err := h.examine(ctx, f)
-		h.locked(func() { f.Spent, f.Steps = f.Spent+time.Since(began), f.Steps+1 })
+		h.locked(func() { f.Spent += time.Since(began) })
 		if errors.Is(err, errOver) {
 			err = nil
 		}

@@ -137,7 +137,7 @@ func TestRecoveries(t *testing.T) {
 		}
 		var all string
 		s.Nemesis.Each(func(step *nemesis.Step) { all += step.String() + "; " })
-		if !regexp.MustCompile(`hit: 1,.*hit: 6,.*load.*after: rename`).MatchString(all) ||
+		if !regexp.MustCompile(`load.*after: rename, hit: 3,.*fsync, hit: 1,.*hit: 6,`).MatchString(all) ||
 			strings.Contains(all, "power-loss") != (without == nil) {
 			t.Errorf("without %v, the steps are %s", without, all)
 		}
@@ -162,8 +162,15 @@ func TestMoments_LinesAndCalls(t *testing.T) {
 	}
 	var steps string
 	s.Nemesis.Each(func(step *nemesis.Step) { steps += step.String() + "; " })
-	if !regexp.MustCompile(`load: 400.*after: rename.*kill: leader.*log: elected`).MatchString(steps) ||
+	if !regexp.MustCompile(`load: 400.*after: rename.*(kill|pause): leader.*log: elected`).MatchString(steps) ||
 		strings.Contains(steps, "before: rename") {
 		t.Errorf("the steps are %s", steps)
+	}
+}
+
+// A change of the members stays, and needs the changes before it.
+func TestProvokers_Changes(t *testing.T) {
+	if got := provokers([]census.Cause{{Fault: "remove: one"}}); len(got) != 1 || got[0].Fault != "" {
+		t.Errorf("a run would repeat %v", got)
 	}
 }

@@ -17,18 +17,19 @@ const recoveriesEvery = 3 * groupSize
 // diskCall is the moment before or after a call to a disk.
 type diskCall struct{ when, name string }
 
-// callsOfStart are the calls of a node that starts, and how many of each kind a run strikes at.
-var callsOfStart = []struct {
+// callsOfRecovery are the calls of a node that starts, and how many of each kind a run strikes at.
+// Most systems complete a snapshot with a rename, and then remove a part of their log. That needs a
+// node which is far behind, and other renames may come first.
+var callsOfRecovery = []struct {
 	diskCall
-	hits int
+	hits   int
+	behind bool
 }{
-	{diskCall{"after", "create"}, 2}, {diskCall{"after", "truncate"}, 1}, {diskCall{"after", "write"}, 2},
-	{diskCall{"before", "fsync"}, 6},
+	{diskCall{"after", "rename"}, 3, true}, {diskCall{"after", "unlink"}, 1, true},
+	{diskCall{"after", "create"}, 2, false}, {diskCall{"after", "truncate"}, 1, false},
+	{diskCall{"after", "write"}, 2, false}, {diskCall{"before", "fsync"}, 6, false},
+	{diskCall{"before", "rename"}, 1, true},
 }
-
-// callsOfCatchUp are those of a node that is far behind. Most systems complete a snapshot with a
-// rename, and then remove a part of their log.
-var callsOfCatchUp = []diskCall{{"after", "rename"}, {"before", "rename"}, {"after", "unlink"}}
 
 // withRecoveries returns the scenario of the nth run, or nil if that is of another kind. In this
 // one, a node restarts again and again, and crashes each time at another call to its disk. A wait
@@ -51,14 +52,13 @@ func (d draft) withRecoveries(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	})))
 	var steps []string
 	later := n / recoveriesEvery % 3 / 2 // 1 in every third of these runs
-	for _, c := range callsOfStart {
-		for i := 0; i < c.hits && w.calls(c.name); i++ {
-			steps = append(steps, w.interrupted(node, "", c.diskCall, 1+i+c.hits*later))
+	for _, c := range callsOfRecovery {
+		absence := ""
+		if c.behind {
+			absence = w.fallingBehind() + ", "
 		}
-	}
-	for _, c := range callsOfCatchUp {
-		if w.calls(c.name) {
-			steps = append(steps, w.interrupted(node, w.fallingBehind()+", ", c, 1))
+		for i := 0; i < c.hits && w.calls(c.name); i++ {
+			steps = append(steps, w.interrupted(node, absence, c.diskCall, 1+i+c.hits*later))
 		}
 	}
 	steps = append(steps, fmt.Sprintf("{kill: %s, for: 10ms}", node), w.recovery(1))
@@ -83,6 +83,9 @@ func (w *writer) fallingBehind() string {
 	wait := fmt.Sprintf("{wait: %v}", max(1500*time.Millisecond, w.time(failover)))
 	if !w.has("load") || len(w.lessons.set) > 0 {
 		return wait
+	}
+	if w.elects { // the node may have led
+		return strings.Join(append(w.untilWritten(), during("load: 1k/s", wait)), ", ")
 	}
 	return during("load: 1k/s", wait)
 }

@@ -22,13 +22,14 @@ var shapes = []struct {
 	write   shape
 }{
 	{19, (*episode).overstay},
-	{14, (*episode).succession},
+	{9, (*episode).succession},
+	{7, (*episode).longerLog},
 	{5, (*episode).rival},
 	{14, (*episode).comeback},
 	{4, (*episode).lateHeir},
 	{10, (*episode).blackout},
 	{5, (*episode).slowSuccessor},
-	{12, (*episode).diskErrors},
+	{9, (*episode).diskErrors},
 	{8, (*episode).contest},
 	{10, (*episode).lateClients},
 }
@@ -162,6 +163,19 @@ func (e *episode) succession() string {
 		return during(late, fail(more, ""))
 	}
 	return fail(more, "")
+}
+
+// longerLog lets a leader that is cut off take more writes than its successor, which then fails.
+// The first one is back for that election, with a log that is longer, but older.
+func (e *episode) longerLog() string {
+	if !e.elects || !e.can("partition", "load") || e.calm.Workload.Timeout > e.time(failover) {
+		return e.succession() // all clients would wait at the first leader
+	}
+	apart := form("partition", isolations["partition"])
+	first, name := e.fault(apart, nemesis.Leader), e.name()
+	next := slices.Concat([]string{e.untilReplaced()}, e.untilWritten(), []string{
+		during(e.fault(apart, nemesis.Leader), "{end: "+name+"}", e.wait(2*failover))})
+	return during(first, e.wait(unnoticed), during("load: 5/s", next...))
 }
 
 // rival cuts only the link between the leader and one follower, which then asks the others for
@@ -314,7 +328,11 @@ func (e *episode) slowSuccessor() string {
 		return ""
 	}
 	slow := form("slow-disk", fmt.Sprintf("{at: followers, by: %v}", e.time(unnoticed*2/3)))
-	return during(e.fault(slow, same), during(e.fault(away, nemesis.Leader), e.untilReplaced(), e.wait(1)))
+	replaced := e.untilReplaced()
+	if !e.leads { // a guess needs a write, and on such disks all of them may time out
+		replaced = fmt.Sprintf("{wait: %v}", e.time(2*failover))
+	}
+	return during(e.fault(slow, same), during(e.fault(away, nemesis.Leader), replaced, e.wait(1)))
 }
 
 // contest makes elections last: messages are late, so candidates compete and answers belong to

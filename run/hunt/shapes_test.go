@@ -41,7 +41,8 @@ func drawnShapes(t *testing.T, write shape, without []string, set ...string) (al
 }
 
 func TestShapes(t *testing.T) {
-	set := []string{"cluster.options.clock-error=0.25", "workload.retry=same-identity", "workload.name=append"}
+	set := []string{"cluster.options.clock-error=0.25", "workload.retry=same-identity", "workload.name=append",
+		"workload.timeout=500ms"}
 	for want, write := range map[string]shape{
 		`^\{clock: \{at: leader, rate: 0.75.*partition: \[nodes of a1, rest\].*leader changed`: (*episode).overstay,
 		`one-follower.*after: rename, at: nodes of a1.*end: a1\}, \{\S+ nodes of a1`:           (*episode).comeback,
@@ -50,6 +51,7 @@ func TestShapes(t *testing.T) {
 		`^\{slow-disk: \{at: followers.*leader changed`:                                        (*episode).slowSuccessor,
 		`^\{delay: .*all->all.*leader changed.*end: a2.*leader changed.*end: a3`:               (*episode).succession,
 		`^\{cut: leader<->one-follower.*partition: \[leader, rest\].*kill: one-follower`:       (*episode).rival,
+		`^\{partition: .leader.*load: 5/s.*partition: .leader.*end: a1`:                        (*episode).longerLog,
 		`torn-power-loss: all`:            (*episode).blackout,
 		`^\{broken-disk: all`:             (*episode).diskErrors,
 		`^\{delay: .*all->all.*kill: one`: (*episode).contest,

@@ -66,9 +66,8 @@ type Finding struct {
 	Stage int `json:"stage,omitempty"`
 	// Unshrunk is true if it has its first scenario again, because the smallest one never failed.
 	Unshrunk bool `json:"unshrunk,omitempty"`
-	// Spent is how long its examination has taken so far, in so many Steps.
+	// Spent is how long its examination has taken so far.
 	Spent time.Duration `json:"spent,omitempty"`
-	Steps int           `json:"steps,omitempty"`
 	// Took is the longest time that a run of its scenario needed to find it.
 	Took time.Duration `json:"took,omitempty"`
 	// Examined is false until the hunt has the smallest scenario, or knows that there is none.

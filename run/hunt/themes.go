@@ -20,7 +20,8 @@ type theme func(w *writer) (steps []string)
 // no later run has to use a cluster that is full of data.
 var themes = []theme{
 	(*writer).largeValues, (*writer).failingMaintenance, (*writer).eachLeads, (*writer).pausedLeader,
-	(*writer).longOutage, (*writer).manyWrites, (*writer).failingMaintenance, (*writer).largeValues,
+	(*writer).longOutage, (*writer).manyWrites, (*writer).tornWrites, (*writer).failingMaintenance,
+	(*writer).largeValues,
 }
 
 // withTheme returns the scenario of the nth run, or nil if that has no theme.
@@ -88,21 +89,42 @@ func (d *draft) writeOnce(perSecond float64) {
 	}
 }
 
-// largeValues lets a node fall behind by megabytes. Half of the values stay small, so a store that
-// refuses large ones is still tested.
+// largeValues lets a node fall behind by megabytes.
 func (w *writer) largeValues() []string {
-	// The values are a seventh of this on average, so clients write about 2 MB a second.
-	const largestTimesRate = 16 << 20
 	w.choose("workload.rate", pick(w.random, []string{"16/s", "80/s"}))
+	w.pad(1 << 20)
+	return w.catchingUp("")
+}
+
+// pad lets the clients write values of up to this size. Half of them stay small, so a store that
+// refuses large ones is still tested.
+func (w *writer) pad(largest float64) {
+	// The values are a seventh of this on average, so clients write at most about 2 MB a second.
+	const largestTimesRate = 16 << 20
 	if w.registers() && w.calm.Workload.Rate > 0 && w.calm.Workload.LargestValue == 0 {
 		w.writeOnce(100)
 		w.patientClients(6 * time.Second)
 		// A store may cut off or trim padding, and then a cas would not find what it expects.
 		now := w.calm.Workload
 		w.try(fmt.Sprintf("workload.mix={read: %d, write: %d}", now.Mix.Read, now.Mix.Write),
-			fmt.Sprintf("workload.largest-value=%.0f", min(1<<20, largestTimesRate/float64(now.Rate))))
+			fmt.Sprintf("workload.largest-value=%.0f", min(largest, largestTimesRate/float64(now.Rate))))
 	}
-	return w.catchingUp("")
+}
+
+// tornWrites cuts the power just before an fsync, again and again. A small record fits into one
+// page of the disk, and is never torn.
+func (w *writer) tornWrites() (steps []string) {
+	if w.kinds = w.ofDisks; w.diskless.Load() || !w.may("torn-power-loss") {
+		return nil
+	}
+	w.choose("workload.rate", "80/s")
+	w.pad(60 << 10) // some servers take no line beyond 64 kB
+	for i := range 2 * crashRounds {
+		nodes := pick(w.random, []string{fmt.Sprint("nodes of m", i), string(nemesis.All)})
+		steps = append(steps, fmt.Sprintf("{until: {before: fsync, optional: true}, within: 2s, name: m%d}", i),
+			"{torn-power-loss: "+nodes+", for: 10ms}", w.recovery(unnoticed))
+	}
+	return steps
 }
 
 // manyWrites lets a node fall behind by thousands of writes, to hundreds of keys.

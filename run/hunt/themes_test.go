@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -26,6 +27,7 @@ const (
 	pausedLeaderRun
 	longOutageRun
 	manyWritesRun
+	tornWritesRun
 )
 
 // drawnInMemory returns the nth run of a hunt on a store in memory, which has only get and put.
@@ -189,6 +191,24 @@ func TestDraw_Themes(t *testing.T) {
 		}
 		if text, err := one.Encode(); err != nil || !strings.Contains(string(text), mark) {
 			t.Errorf("run %d lacks %q: %v\n%s", n, mark, err, text)
+		}
+	}
+}
+
+// Records span pages when the power fails, unless the hunt is to leave that fault out.
+func TestDraw_TornWrites(t *testing.T) {
+	s := surveyed(t, store)
+	if len(s.ofDisks) == 0 {
+		testenv.Need(t, "fuse", errors.New("this machine has no disks that can fail"))
+	}
+	for _, without := range [][]string{nil, {"power-loss", "torn-power-loss"}} {
+		one, err := s.drawWith(lessons{without: without}, 1, tornWritesRun)
+		if err != nil {
+			t.Fatal(err)
+		}
+		torn, large := slices.Contains(faults(one), "torn-power-loss"), one.Workload.LargestValue > 4096
+		if want := without == nil; torn != want || large != want {
+			t.Errorf("without %v: %v, with values of up to %v", without, faults(one), one.Workload.LargestValue)
 		}
 	}
 }
