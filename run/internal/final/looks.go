@@ -43,6 +43,9 @@ func (r *Reader) finalLooks(
 		}
 		looks.Read++
 	}
+	if err = l.rejoin(ctx); err != nil {
+		return looks, "", err
+	}
 	if missing, err = l.awaitMessages(ctx); err != nil || missing != "" || ctx.Err() != nil {
 		looks.Read -= len(l.lacking())
 		return looks, missing, err
@@ -73,8 +76,8 @@ type looker struct {
 	failures map[string]uint            // of each node, in a row
 	seen     map[string]bool            // what was taken out of a queue
 	progress time.Time                  // when something new came last
-	heard    map[string]bool            // the nodes that have answered in time
-	late     map[string][]string        // by node, the keys for which it did not, although another node did
+	heard    map[string]bool            // the nodes that have answered in time, if only with a refusal
+	late     map[string][]string        // by node, the keys that another node has read, and it may read later
 	// shown has the last value of each key at each node, if the system only promises to agree at the
 	// end.
 	shown map[string]map[string]history.Value
@@ -131,19 +134,19 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 		if err != nil {
 			refused.Add("", key, err.Error())
 		}
-		taken := false // by at least one node
+		taken, timedOut := false, false // at one node or more
 		var late []string
 		for _, node := range nodes {
 			if l.late[node] != nil && !again { // it would delay every key
 				late = append(late, node)
 				continue
 			}
-			a, inTime, err := l.ask(ctx, node, key)
+			a, took, err := l.finalLook(ctx, node, key)
 			if err != nil {
 				return "", err
 			}
-			if !inTime && !l.Kind.Drains {
-				late = append(late, node)
+			if a.Kind != history.OK && took >= min(promptly, l.timeout) && !l.Kind.Drains {
+				late, timedOut = append(late, node), timedOut || took >= l.timeout
 			}
 			switch {
 			case a.Kind != history.OK && !a.IsMalformed():
@@ -170,7 +173,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 		case quiet:
 			return cmp.Or(refused.ByNode(), "no node answered"), nil
 		case !taken:
-			if len(late) > 0 { // a long list takes longer than the operations of the workload
+			if timedOut { // a long list takes longer than the operations of the workload
 				l.timeout = max(l.timeout, min(2*l.timeout, l.Limit/4))
 			}
 			l.close() // the next attempt has new connections
@@ -181,31 +184,46 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 	return "", nil
 }
 
-// ask reads a key through a node. An answer is in time even if it is a refusal.
-func (l *looker) ask(ctx context.Context, node, key string) (a workload.Answer, inTime bool, err error) {
-	a, took, err := l.finalLook(ctx, node, key)
-	inTime = a.Kind == history.OK || took < l.timeout
-	l.heard[node] = l.heard[node] || inTime
-	return a, inTime, err
-}
-
-// lookLate reads the keys once more for which a node did not answer in time. A node that has never
-// done so gets Limit for its first answer.
+// lookLate reads the keys once more that a node was slow to refuse, or did not answer. It gives up
+// when failures in a row have taken Limit: a thousand keys could take hours. A node that refuses is
+// no reason for doubt, because it may only follow. One that is silent is.
 func (l *looker) lookLate(ctx context.Context, node string) (missing string, err error) {
-	began := time.Now()
-	for _, key := range l.late[node] {
-		for inTime := false; !inTime && ctx.Err() == nil; inTime = inTime || l.heard[node] {
-			var a workload.Answer
-			if a, inTime, err = l.ask(ctx, node, key); err != nil {
-				return "", err
-			}
-			waiting.Seen(ctx, node+" has yet to read "+key)
-			if !l.heard[node] && time.Since(began) > l.Limit {
-				return fmt.Sprintf("%s answered none of the last reads within %v: %s", node, l.Limit, a.Error), nil
-			}
+	served, answered := time.Now(), false
+	for keys := l.late[node]; len(keys) > 0 && ctx.Err() == nil; {
+		waiting.Seen(ctx, node+" has yet to read "+keys[0])
+		a, took, err := l.finalLook(ctx, node, keys[0])
+		if err != nil {
+			return "", err
+		}
+		if l.heard[node] { // else the node gets all the time for its first answer
+			keys = keys[1:]
+		}
+		switch answered = answered || took < l.timeout; {
+		case a.Kind == history.OK:
+			served, answered = time.Now(), false
+		case time.Since(served) <= l.Limit:
+		case answered:
+			return "", nil
+		default:
+			return fmt.Sprintf("%s answered none of the last reads within %v: %s", node, l.Limit, a.Error), nil
 		}
 	}
 	return "", nil
+}
+
+// rejoin reads the late nodes before the wait for all nodes to agree, which needs their values.
+func (l *looker) rejoin(ctx context.Context) error {
+	if !l.Eventual {
+		return nil
+	}
+	for _, node := range slices.Sorted(maps.Keys(l.late)) {
+		if _, err := l.lookLate(ctx, node); err != nil {
+			return err
+		} else if l.failures[node] == 0 {
+			delete(l.late, node)
+		}
+	}
+	return nil
 }
 
 // lacking returns the keys out of which messages must still come, or on which the nodes have yet to
@@ -263,6 +281,7 @@ func (l *looker) finalLook(ctx context.Context, node, key string) (a workload.An
 	took = time.Since(began)
 	l.note(l.process, node, a.Kind)
 	l.process++
+	l.heard[node] = l.heard[node] || a.Kind == history.OK || took < l.timeout
 	l.Service.of(reads).now[node] = a.Kind == history.OK
 	if d, ok := l.Generator.(workload.Deliverer); ok {
 		d.Done(op, a)

@@ -188,3 +188,67 @@ func TestFinalLooks_LongerThanTimeout(t *testing.T) {
 		}
 	})
 }
+
+// The time for a node that fails slowly does not grow with the number of keys.
+func TestFinalLooks_SlowFailures(t *testing.T) {
+	const keys, limit, timeout = 1000, 30 * time.Second, 6 * time.Second
+	for name, c := range map[string]struct {
+		from, to int // the reads that fail
+		take     time.Duration
+		served   int
+		missing  string
+	}{
+		"refusals":             {1, 2 * keys, timeout - time.Second, 0, ""},
+		"refusals for a while": {1, 1, timeout - time.Second, keys, ""},
+		"it falls silent":      {2, 2 * keys, timeout, 1, "n2 answered none of the last reads within 30s: no leader"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				served, began := 0, time.Now()
+				nodes := map[string]workload.Client{"n1": sluggish(0), "n2": &outlet{next: func(n int) workload.Answer {
+					if c.from <= n && n <= c.to {
+						time.Sleep(c.take)
+						return workload.Answer{Kind: history.Fail, Error: "no leader"}
+					}
+					served++
+					return workload.Answer{Kind: history.OK, Value: history.Nil}
+				}}}
+				r := readerOf("register", func(node string) workload.Client { return nodes[node] }, limit)
+				for r.Timeout = timeout; len(r.Keys) < keys; {
+					r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
+				}
+				looks, missing, err := r.finalLooks(t.Context(), 1,
+					func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
+				took := time.Since(began)
+				if err != nil || missing != c.missing || looks.Read != keys || served != c.served || took > 2*limit {
+					t.Errorf("%+v in %v, %d at n2, missing %q, error %v", looks, took, served, missing, err)
+				}
+			})
+		})
+	}
+}
+
+// A node that misses one answer still gets the time to agree with the others.
+func TestFinalLooks_LateNodeConverges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var last history.Value
+		began := time.Now()
+		nodes := map[string]workload.Client{"n1": sluggish(0), "n2": &outlet{next: func(n int) workload.Answer {
+			if n == 1 {
+				time.Sleep(time.Second)
+				return workload.Answer{Kind: history.Fail, Error: "no answer"}
+			}
+			if last = history.Nil; time.Since(began) < 5*time.Second {
+				last = history.Int(1)
+			}
+			return workload.Answer{Kind: history.OK, Value: last}
+		}}}
+		r := readerOf("register", func(node string) workload.Client { return nodes[node] }, 30*time.Second, "x")
+		r.Eventual = true
+		_, missing, err := r.finalLooks(t.Context(), 1,
+			func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
+		if err != nil || missing != "" || !history.IsNil(last) {
+			t.Errorf("the last read at n2 has %s; missing %q, error %v", last, missing, err)
+		}
+	})
+}
