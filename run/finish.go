@@ -20,6 +20,9 @@ import (
 // finish undoes the remaining faults and makes the last reads. If asked ends, so do the waits and
 // the reads. An error comes from writing the history.
 func (r *run) finish(asked context.Context, process history.Process) error {
+	if r.o.Finishing != nil {
+		defer r.o.Finishing()()
+	}
 	reading, stop := r.impatient(asked)
 	defer stop()
 	ctx, cancel := r.patience(reading)

@@ -62,6 +62,9 @@ type Options struct {
 	// Started, unless it is nil, gets the time that the cluster needed to become ready. It returns the
 	// time that a new cluster needs, which is longer if this one was used before.
 	Started func(took time.Duration) time.Duration
+	// Finishing, unless it is nil, is called when the clients have stopped. The run calls done after
+	// the last reads and the wait for a recovery, before it checks the history.
+	Finishing func() (done func())
 }
 
 // Outcome is the result of a run that has a verdict.

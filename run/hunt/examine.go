@@ -127,7 +127,8 @@ func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
 		return nil
 	}
 	h.o.Say("%s: %d of %d runs of %s find it", f.Name, t.found, t.runs, h.file(f))
-	if err := h.adopt(f, now, t, func() { f.Stage = controlling }); err != nil || 2*t.found > t.runs {
+	err = h.adopt(f, now, t, func() { f.Stage = controlling })
+	if err != nil || 2*t.found > t.runs || f.stuck() { // its second count would take minutes
 		return err
 	}
 	for c := range apply(now, inRounds(t)) {

@@ -96,7 +96,10 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
+	job := repeating
+	o.Finishing = func() func() { return h.jobs.rest(job) }
 	if on != nil {
+		job = searching
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
 		h.locked(func() { o.StopOnAnomaly = !h.state.looksPast(s) })

@@ -16,6 +16,7 @@ type jobs struct {
 	size      int
 	examining bool // half of the jobs are kept for repetitions
 	taken     [2]int
+	spare     int // how many more runs may rest
 	changed   chan struct{}
 }
 
@@ -59,6 +60,24 @@ func (j *jobs) next() <-chan struct{} {
 
 func (j *jobs) giveBack(u use) { j.change(func() { j.taken[u]-- }) }
 
+// rest gives the job of a run to another one if done is not called soon. A run that waits minutes
+// for a stuck system needs no processor, and a few of them would stop the search.
+func (j *jobs) rest(u use) (done func()) {
+	const soon = 5 * time.Second
+	over, lent := false, 0
+	timer := time.AfterFunc(soon, func() {
+		j.change(func() {
+			if !over && j.spare > 0 {
+				lent, j.spare, j.taken[u] = 1, j.spare-1, j.taken[u]-1
+			}
+		})
+	})
+	return func() {
+		timer.Stop()
+		j.change(func() { over, j.spare, j.taken[u] = true, j.spare+lent, j.taken[u]+lent })
+	}
+}
+
 // crowded reports whether the search must give a job back.
 func (j *jobs) crowded() bool {
 	j.mu.Lock()
@@ -79,6 +98,7 @@ func (j *jobs) change(do func()) {
 func (j *jobs) fill(ctx context.Context, usual int, room func() float64) {
 	// With less idle time, clients miss short anomalies.
 	const every, leastIdle, enoughIdle, mostTimes = 3 * time.Second, 0.2, 0.35, 4
+	j.change(func() { j.spare = 2 * usual })
 	for wait.For(ctx, every) {
 		switch idle := room(); {
 		case idle >= enoughIdle:

@@ -57,6 +57,30 @@ func TestJobs(t *testing.T) {
 	}
 }
 
+// A run that waits long lends its job, but only so many do.
+func TestJobs_Rest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		j := newJobs(1)
+		j.spare = 1
+		j.take(searching)
+		j.rest(searching)()
+		if time.Sleep(time.Minute); j.take(searching) {
+			t.Fatal("a run that did not wait has lent its job")
+		}
+		done := j.rest(searching)
+		if time.Sleep(time.Minute); !j.take(searching) {
+			t.Fatal("a run that waits keeps its job")
+		}
+		defer j.rest(searching)()
+		if time.Sleep(time.Minute); j.take(searching) {
+			t.Fatal("too many runs rest")
+		}
+		if done(); !j.crowded() || j.spare != 1 {
+			t.Errorf("after the wait: %+v", j)
+		}
+	})
+}
+
 // A slow repetition holds up no other one, and ends when the others have decided.
 func TestRepeat_SlowRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
