@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -50,6 +51,7 @@ type Nemesis struct {
 	late    atomic.Int64 // faults that did not strike because the run ended first
 	tokens  tokens
 	trapped sync.Map // the nodes at which a step waits for a call to the disk
+	played  sync.Map // the places of the faults that are over
 }
 
 // Run carries out the schedule. When ctx ends, Run undoes the active faults, with a time limit of
@@ -74,6 +76,15 @@ func (n *Nemesis) Run(ctx context.Context) error {
 
 // Late returns the number of faults that did not strike because the run ended first.
 func (n *Nemesis) Late() int64 { return n.late.Load() }
+
+// StartsNodes is like that of the schedule, but leaves out the faults that are over. A step after a
+// condition mostly comes long before the time of the plan.
+func (n *Nemesis) StartsNodes(after time.Duration) bool {
+	return slices.ContainsFunc(n.Schedule.Plan(n.Seed, n.Length), func(p Planned) bool {
+		_, over := n.played.Load(p.Place())
+		return !over && p.At >= after && p.startsNodes()
+	})
+}
 
 // entry carries out the rounds of one entry. A round begins late if the previous one took too long.
 // Rounds without Every are like one long sequence.

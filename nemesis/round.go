@@ -114,6 +114,7 @@ func (r *round) random(number int) *rand.Rand {
 func (r *round) fault(ctx context.Context, step Step, number int, moment *watch) error {
 	l := r.n.newLife(step)
 	l.place = Planned{Entry: r.place.Entry, Round: r.place.Round, Step: number}.Place()
+	defer r.n.played.Store(l.place, true)
 	l.random, l.known, l.await, l.moment = r.random(number), r.known, r.await, moment
 	if step.Until.moment != nil {
 		l.await = func(ctx context.Context, _ Condition, _ time.Duration, known knownLeaders) (knownLeaders, error) {

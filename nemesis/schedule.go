@@ -60,13 +60,15 @@ func (s Step) length() time.Duration { return plus(s.For, length(s.Meanwhile)) }
 // StartsNodes reports whether a fault that strikes after this time, without needing a leader,
 // starts nodes when it ends. Such a fault also starts nodes that exited by themselves.
 func (s Schedule) StartsNodes(seed uint64, length, after time.Duration) bool {
-	return slices.ContainsFunc(s.Plan(seed, length), func(p Planned) bool {
-		switch p.What.Fault.(type) {
-		case *Kill, *Restart, *RollingRestart, *CorruptTail, *PowerLoss, *tornPowerLoss, *FullDisk, *BrokenDisk:
-			return p.At >= after && !p.What.Names(Leader, FormerLeader, Followers, OneFollower, RegionLeader)
-		}
-		return false
-	})
+	return slices.ContainsFunc(s.Plan(seed, length), func(p Planned) bool { return p.At >= after && p.startsNodes() })
+}
+
+func (p Planned) startsNodes() bool {
+	switch p.What.Fault.(type) {
+	case *Kill, *Restart, *RollingRestart, *CorruptTail, *PowerLoss, *tornPowerLoss, *FullDisk, *BrokenDisk:
+		return !p.What.Names(Leader, FormerLeader, Followers, OneFollower, RegionLeader)
+	}
+	return false
 }
 
 // Shortest returns the shortest time that the schedule can take in a run of this length: all

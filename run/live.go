@@ -3,10 +3,12 @@ package run
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"schism/checker"
 	"schism/checker/judge"
 	"schism/checker/live"
+	"schism/checker/nodes"
 )
 
 // judgeLive checks the history during the run, until ctx ends. The channel is closed when it has
@@ -27,7 +29,11 @@ func (r *run) judgeLive(ctx context.Context, stop func()) (done <-chan struct{})
 			stop()
 		}
 	}
-	l := live.New(append(r.s.LiveChecks(), judge.Answers{}), found)
+	checks := append(r.s.LiveChecks(), judge.Answers{})
+	if !slices.Contains(r.s.Expect.Allow, checker.CrashedNode) {
+		checks = append(checks, nodes.Exits{Allowed: r.s.Expect.Exits})
+	}
+	l := live.New(checks, found)
 	go func() {
 		defer close(over)
 		if err := l.Follow(ctx, r.dir.History()); err != nil {

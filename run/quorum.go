@@ -7,6 +7,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/internal/wait"
+	"schism/nemesis"
 )
 
 // quorumLost reports whether so many nodes have exited by themselves that no majority is left, or
@@ -24,12 +25,10 @@ func (r *run) quorumLost(ctx context.Context) bool {
 
 // guardQuorum ends the clients and the faults early if no majority can come back. The channel is
 // closed when it has stopped.
-func (r *run) guardQuorum(ctx context.Context, stop func()) (done <-chan struct{}) {
+func (r *run) guardQuorum(ctx context.Context, faults *nemesis.Nemesis, stop func()) (done <-chan struct{}) {
 	over := make(chan struct{})
 	began := clock.Now(ctx) // the schedule runs on this clock
-	comesBack := func() bool {
-		return r.s.Nemesis.StartsNodes(r.s.Seed, r.s.Workload.Duration, clock.Since(ctx, began))
-	}
+	comesBack := func() bool { return faults.StartsNodes(clock.Since(ctx, began)) }
 	go func() {
 		defer close(over)
 		wait.Once(ctx, func() bool { return r.quorumLost(ctx) && !comesBack() }, func() {

@@ -46,6 +46,39 @@ func TestRun_NodesExit(t *testing.T) {
 	})
 }
 
+// A run does not wait for a write from nodes that have crashed at their restart. It can also stop
+// at the first crash.
+func TestRun_CrashAtRestart(t *testing.T) {
+	for name, c := range map[string]struct {
+		nodes, expect string
+		stop          bool
+		why           string // the run ends early
+	}{
+		"all":         {"all", "{}", false, "too many nodes are down"},
+		"one":         {"n3", "{}", false, ""},
+		"one, stop":   {"n3", "{}", true, "--stop-on-anomaly"},
+		"it may exit": {"n3", "{exits: [n3]}", true, ""},
+		"allowed":     {"n3", "{allow: [crashed-node]}", true, ""},
+	} {
+		virtually(t, name, func(t *testing.T) {
+			o := inMemory(t)
+			o.StopOnAnomaly = c.stop
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+				return restarting{m, func(m *memory.Cluster, node string) {
+					m.Exit(node, cluster.Exit{Status: "exit status 7"})
+				}}
+			})
+			_, h := mustRun(t.Context(), t, cutLeader(t, "workload.duration=1m", "workload.stop=after-faults",
+				"expect="+c.expect, "nemesis=[{at: 1s, sequence: [{until: written, within: 20s}, {kill: "+c.nodes+
+					", for: 1s}, {until: written, within: 20s}, {wait: 3s}]}]"), o)
+			if (h.Halted == nil) != (c.why == "") ||
+				h.Halted != nil && (!strings.Contains(h.Halted.Error, c.why) || h.Halted.At() > 4*time.Second) {
+				t.Errorf("the run was ended by %+v", h.Halted)
+			}
+		})
+	}
+}
+
 func TestSchedule_StartsNodes(t *testing.T) {
 	for _, tc := range []struct {
 		fault string

@@ -396,7 +396,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	}()
 	ticking := r.log.Tick(running, r.line)
 	watched := r.judgeLive(running, stop)
-	guarded := r.guardQuorum(running, stop)
+	guarded := r.guardQuorum(running, faults, stop)
 	lagging := make(chan error, 1)
 	go func() { lagging <- r.watch.WatchLags(running) }()
 	defer context.AfterFunc(ctx,

@@ -23,6 +23,7 @@ import (
 //   - A violation of a session guarantee is a contradiction between operations of the beginning.
 //   - Isolation levels that respect real time are closed under beginnings too. In their order, no
 //     transaction comes before one that had ended when it began.
+//   - Only a fault that began before a node's exit can excuse it.
 //
 // Other isolation levels are not closed under beginnings. A read may return a value that is written
 // only later. In the beginning the value comes from nowhere, but the whole history is serializable,
