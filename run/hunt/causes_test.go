@@ -227,40 +227,25 @@ func checkResumed(t *testing.T, h *hunt) {
 	}
 }
 
-func TestNext_Order(t *testing.T) {
-	quick, slow := &Finding{Name: "quick", Runs: []int{2}}, &Finding{Name: "slow", Runs: []int{1}}
-	h := &hunt{state: &State{Findings: []*Finding{slow, quick},
-		Seen: map[int]*sighting{1: {Took: time.Minute}, 2: {Took: time.Second}}}}
-	for _, c := range []struct {
-		quick, slow time.Duration // spent so far
-		want        *Finding
-	}{{0, 0, quick}, {0, time.Second, slow}, {turn - 1, 0, quick}, {turn, 0, slow}, {turn + 1, 2 * turn, quick}} {
-		if quick.Spent, slow.Spent = c.quick, c.slow; h.next() != c.want {
-			t.Errorf("after %v and %v, the next one is %s", c.quick, c.slow, h.next().Name)
+func TestNext(t *testing.T) {
+	begun := func(stage int, took time.Duration, share float64, spent time.Duration) *Finding {
+		return &Finding{Runs: []int{1}, Stage: stage, Took: took * time.Second, Share: share, Spent: spent}
+	}
+	quick, slow := &Finding{Runs: []int{1}}, &Finding{Runs: []int{2}}
+	for name, c := range map[string]struct{ first, second *Finding }{
+		"a short run":              {quick, slow},
+		"one that is nearly done":  {begun(counting, 10, 1, time.Minute), begun(shrinkingFaults, 5, 1, 0)},
+		"not a slow one for long":  {quick, begun(shrinkingSettings, 30, 1, time.Minute)},
+		"one that comes back":      {begun(counting, 5, 1, 0), begun(counting, 4, 0.3, 0)},
+		"quick runs":               {begun(counting, 5, 0.5, 0), begun(counting, 20, 1, 0)},
+		"another one after a turn": {slow, begun(counting, 1, 1, turn)},
+		"one that is open":         {slow, &Finding{Examined: true}},
+	} {
+		h := &hunt{state: &State{Findings: []*Finding{c.second, c.first},
+			Seen: map[int]*sighting{1: {Took: time.Second}, 2: {Took: time.Minute}}}}
+		if h.next() != c.first {
+			t.Errorf("the hunt does not take %s", name)
 		}
-	}
-}
-
-// The first finding is finished although another one has a cheaper step.
-func TestNext_FaultsFirst(t *testing.T) {
-	begun, fresh := &Finding{Runs: []int{1}, Stage: counting, Spent: time.Minute, Took: time.Second, Share: 1},
-		&Finding{Runs: []int{2}}
-	h := &hunt{state: &State{Findings: []*Finding{fresh, begun}}}
-	if h.next() != begun {
-		t.Error("the first finding has to wait")
-	}
-	if h.state.Findings = append(h.state.Findings, &Finding{Examined: true, Share: 1}); h.next() != fresh {
-		t.Error("a second finding is finished before the third one is begun")
-	}
-}
-
-func TestNext_QuickStepsFirst(t *testing.T) {
-	slow := &Finding{Runs: []int{1}, Stage: counting, Took: 20 * time.Second, Share: 1}
-	quick := &Finding{Runs: []int{2}, Stage: counting, Took: 5 * time.Second, Share: 0.5, Rare: true}
-	h := &hunt{state: &State{Findings: []*Finding{{Runs: []int{3}}, slow, quick, {Examined: true, Share: 1}},
-		Seen: map[int]*sighting{3: {Took: time.Minute}}}}
-	if h.next() != quick {
-		t.Error("a quick finding waits for a slow one")
 	}
 }
 

@@ -56,9 +56,7 @@ func (h *hunt) cameBack(f *Finding, s *small, t tally) error {
 	} else {
 		h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
 	}
-	return h.adopt(f, s, t, func() {
-		f.Share, f.Examined, f.Rare = t.share(), t.found == 0, t.found < confirm || hasRounds(s.s)
-	})
+	return h.adopt(f, s, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
 }
 
 // inRounds returns the edit that repeats the faults of a scenario, after runs with a single round.

@@ -19,9 +19,8 @@ import (
 // turn is how long the hunt examines one finding while others wait.
 const turn = 5 * time.Minute
 
-// next returns the finding whose examination is most urgent, or nil if all are examined. The hunt
-// begins with one whose run is simple, and stays with it for a whole turn, so that the user soon
-// has a finished one. Then it takes the cheapest step.
+// next returns the finding that the hunt can finish soonest, or nil if all are examined. One that
+// has had a whole turn waits for the others.
 func (h *hunt) next() *Finding {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -29,34 +28,22 @@ func (h *hunt) next() *Finding {
 	if len(open) == 0 {
 		return nil
 	}
-	first := !slices.ContainsFunc(h.state.Findings, func(f *Finding) bool {
-		return f.Examined && f.Share > 0 || f.Spent >= turn
+	return slices.MinFunc(open, func(a, b *Finding) int {
+		return cmp.Or(cmp.Compare(a.Spent/turn, b.Spent/turn), cmp.Compare(h.state.left(a), h.state.left(b)))
 	})
-	rank := func(f *Finding) []int64 {
-		seen := h.state.Seen[f.Runs[0]]
-		order := []int64{int64(f.Spent / turn), map[bool]int64{true: 1}[f.Rare], -int64(f.Spent)}
-		if !first {
-			order = append(order[:1], int64(f.cost(seen)))
-		}
-		return append(order, seen.size()...)
-	}
-	return slices.MinFunc(open, func(a, b *Finding) int { return slices.Compare(rank(a), rank(b)) })
 }
 
-// cost estimates the time of the next step of a finding, whose first run is seen. A step that
-// shrinks faults counts half, because it may show that two findings are one.
-func (f *Finding) cost(seen *sighting) time.Duration {
-	cost := f.Took * time.Duration(tries(f.Share))
-	if f.Share == 0 && seen != nil { // what few runs have shown often needs all attempts to come back
-		cost = seen.Took * time.Duration(tries(min(1, float64(len(f.Runs))/4)))
+// left estimates how long the remaining repetitions of a finding take, one after the other.
+func (s *State) left(f *Finding) time.Duration {
+	scenarios := []int{shrinkingFaults: 12, shrinkingSettings: 9, counting: 4, controlling: 2}[f.Stage]
+	took, share := f.Took, f.Share
+	if share == 0 { // what few runs have shown often needs all attempts to come back
+		took, share = cmp.Or(s.Seen[f.Runs[0]], new(sighting)).Took+s.Learned.Startup, min(1, float64(len(f.Runs))/4)
 	}
-	switch {
-	case f.Stage == shrinkingFaults:
-		return cost / 2
-	case f.Stage == counting && f.stuck():
-		return turn
+	if f.Stage == counting && f.stuck() {
+		return stuckCheck * turn
 	}
-	return cost
+	return took * time.Duration(scenarios*tries(share))
 }
 
 func (h *hunt) fixed(n int) bool { return h.state.Seen[n] != nil && h.state.Seen[n].Fixed }

@@ -97,7 +97,9 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	job := repeating
-	o.Finishing = func() func() { return h.jobs.rest(job) }
+	if h.o.UseIdle {
+		o.Finishing = func() func() { return h.jobs.rest(job) }
+	}
 	if on != nil {
 		job = searching
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs

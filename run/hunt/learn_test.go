@@ -118,7 +118,7 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 		if err = errors.Join(err, on.end(t.Context())); err != nil {
 			t.Fatal(err)
 		}
-		if steps := fmt.Sprint(next.Nemesis); !strings.Contains(steps, "until: leader, within 1m2") {
+		if steps := fmt.Sprint(next.Nemesis); !strings.Contains(steps, "until: written, within 1m2") {
 			t.Errorf("the next run has the steps %s", steps)
 		}
 	})

@@ -150,7 +150,7 @@ func (w *writer) crashes(kind string) string {
 		if !w.writesEverywhere() {                          // nothing shows when they begin
 			seconds = 3
 		}
-		steps = append(append(steps, w.untilWritten()...), w.recovery(seconds/w.beat.Seconds()))
+		steps = append(steps, w.recovery(seconds/w.beat.Seconds()))
 	}
 	return w.inOrder(steps)
 }
@@ -159,8 +159,8 @@ func (w *writer) crashes(kind string) string {
 // not, the run ends here: the next restart or election could repair it, and so could the next
 // snapshot.
 func (w *writer) recovery(beats float64) string {
-	var steps []string
-	if w.leads {
+	steps := w.untilWritten()
+	if steps == nil && w.leads {
 		steps = []string{fmt.Sprintf("{until: leader, within: %v}", w.patience())}
 	}
 	return strings.Join(slices.Concat(steps, []string{w.wait(beats)}, w.untilRecovered()), ", ")
@@ -174,8 +174,8 @@ func (w *writer) untilWritten() []string {
 	return []string{fmt.Sprintf("{until: written, within: %v}", w.patience()+w.calm.Workload.Timeout)}
 }
 
-// untilRecovered returns the steps that wait for a write, and then for the nodes that are not back.
-// The second wait is short, until the hunt learns that the system needs longer.
+// untilRecovered returns the step that waits for the nodes that are not back after a write. It is
+// short, until the hunt learns that the system needs longer.
 func (w *writer) untilRecovered() []string {
 	if !w.writesEverywhere() {
 		return nil
@@ -184,7 +184,7 @@ func (w *writer) untilRecovered() []string {
 	if w.calm.Workload.LargestValue > 0 {
 		within = max(within, w.patience())
 	}
-	return append(w.untilWritten(), fmt.Sprintf("{until: recovered, within: %v}", within+w.calm.Workload.Timeout))
+	return []string{fmt.Sprintf("{until: recovered, within: %v}", within+w.calm.Workload.Timeout)}
 }
 
 // patience is how long a step waits for the system.

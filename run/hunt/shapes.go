@@ -269,7 +269,7 @@ func (e *episode) promote() []string {
 	if !e.elects {
 		return nil
 	}
-	steps := append([]string{e.wait(unnoticed)}, e.untilRecovered()...)
+	steps := []string{e.recovery(unnoticed)}
 	if e.can("transfer") {
 		return append(steps, "{"+e.fault(form("transfer", "$nodes"), same)+"}")
 	}

@@ -60,8 +60,6 @@ type Finding struct {
 	// Share is the part of the repetitions of its first scenario that found it; 0: it has not come
 	// back.
 	Share float64 `json:"share,omitempty"`
-	// Rare is true if it needed several rounds of its faults to come back, or seldom did so.
-	Rare bool `json:"rare,omitempty"`
 	// Stage is how many stages of its examination are over.
 	Stage int `json:"stage,omitempty"`
 	// Unshrunk is true if it has its first scenario again, because the smallest one never failed.
