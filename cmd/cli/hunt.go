@@ -131,14 +131,17 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 // huntSummary returns what a hunt has found, with the smallest scenarios.
 func huntSummary(s *hunt.State, dir string) string {
 	var b strings.Builder
-	for _, f := range s.Findings {
+	for _, f := range s.Ranked() {
 		fmt.Fprintf(&b, "\n%s\n", f.Name)
-		for _, text := range append(f.Messages(), f.Often()) {
+		for _, text := range append(f.Messages(), s.Status(f)) {
 			b.WriteString(wrap(history.Plain(text), "  "))
 		}
 		file := filepath.Join(dir, f.Name+".yaml")
 		if text, err := os.ReadFile(file); err == nil {
-			fmt.Fprintf(&b, "  schism run %s\n\n%s", checker.ShowPath(file), indent(string(text)))
+			fmt.Fprintf(&b, "  schism run %s\n", checker.ShowPath(file))
+			if len(s.Suspects(f)) == 0 {
+				b.WriteString("\n" + indent(string(text)))
+			}
 		}
 	}
 	found := checker.ShowCount(len(s.Findings), "finding")

@@ -278,11 +278,11 @@ func (h *hunt) simplify(f *Finding) {
 	}
 }
 
-// absorb merges the findings whose faults are still shrinking, if a known one explains them as they
-// are now.
+// absorb merges the findings that are still being examined, if a known one explains them as they
+// are now. One of them may have kept a need that only makes its anomaly more likely.
 func (h *hunt) absorb(known *Finding) {
 	for _, f := range slices.Clone(h.state.Findings) {
-		if f.Share == 0 || f.Stage > shrinkingFaults || f.Examined {
+		if f.Share == 0 || f == known || f.Examined {
 			continue
 		}
 		if now, err := h.read(f); err == nil && known.explains(f.Anomalies[0], f.Message, h.traits(now)) {

@@ -124,6 +124,39 @@ func TestSameCause(t *testing.T) {
 	}
 }
 
+// It does not matter which of two findings is the first to know its needs.
+func TestAbsorb_MoreNeeds(t *testing.T) {
+	h := seenIn(t, buggy(on("lost-write", "kill")), "{pause: one, meanwhile: [{kill: one, for: 1s}]}")
+	first := h.state.Findings[0]
+	first.Share, first.Stage, first.Needs = 1, shrinkingSettings, []string{"partition", "kill"}
+	second := &Finding{Anomalies: first.Anomalies, Shows: first.Anomalies, Stage: first.Stage, Needs: []string{"kill"}}
+	h.state.Findings = append(h.state.Findings, second)
+	if h.absorb(second); len(h.state.Findings) != 1 || !slices.Equal(second.Runs, []int{1}) {
+		t.Errorf("the findings are %v", described(h.state))
+	}
+}
+
+// Another workload alone makes no second finding, even before the first one is examined.
+func TestCause_OtherWorkload(t *testing.T) {
+	h := seenIn(t, buggy(on("dirty-read", "pause")), "{pause: one, for: 1s}")
+	for has, want := range map[string]*Finding{"kill partition": h.state.Findings[0], "kill": nil} {
+		if got := h.state.cause("G1a", &sighting{Has: strings.Fields(has)}); got != want {
+			t.Errorf("a run with %s belongs to %v", has, got)
+		}
+	}
+}
+
+func TestRanked(t *testing.T) {
+	echo, other := &Finding{Runs: []int{1}}, &Finding{Runs: []int{1, 2}}
+	known := &Finding{Name: "lost-write-1", Stage: counting, Needs: []string{"kill"}, Runs: []int{1}}
+	s := &State{Findings: []*Finding{echo, other, known}, Seen: map[int]*sighting{1: {Has: known.Needs}, 2: {}}}
+	for i, f := range []*Finding{known, other, echo} {
+		if s.Ranked()[i] != f || strings.HasSuffix(s.Status(f), "same cause as lost-write-1.") != (f == echo) {
+			t.Errorf("finding %d is %+v, want %+v: %s", i, s.Ranked()[i], f, s.Status(f))
+		}
+	}
+}
+
 // An anomaly that no run can avoid must not end the runs.
 func TestLooksPast(t *testing.T) {
 	known := func(needs ...string) []*Finding { return []*Finding{{Stage: shrinkingSettings, Needs: needs}} }

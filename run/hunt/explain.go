@@ -60,11 +60,32 @@ func subset(part, all []string) bool {
 // cause returns the finding that explains an anomaly, and that the hunt knows best; or nil.
 func (s *State) cause(anomaly string, in *sighting) (best *Finding) {
 	for _, f := range s.Findings {
-		if f.explains(anomaly, in.Messages[anomaly], in.Has) && (best == nil || f.Stage > best.Stage) {
+		explains := f.explains(anomaly, in.Messages[anomaly], in.Has) || s.resembles(f, anomaly, in)
+		if explains && (best == nil || f.Stage > best.Stage) {
 			best = f
 		}
 	}
 	return best
+}
+
+// resembles reports whether a run shows in another workload what a finding with unknown needs
+// shows, and has all faults of its run.
+func (s *State) resembles(f *Finding, anomaly string, in *sighting) bool {
+	own, first := f.Anomalies[0], s.Seen[f.Runs[0]]
+	return f.Stage == shrinkingFaults && !f.Examined && own != anomaly && symptom(own) == symptom(anomaly) &&
+		first != nil && subset(ofFaults(essential(first.Has)), in.Has)
+}
+
+// Suspects names the findings of which this one may be only another symptom: its own needs are
+// unknown, and each of its runs has theirs.
+func (s *State) Suspects(f *Finding) (names []string) {
+	for _, known := range s.Findings {
+		lacks := func(n int) bool { return s.Seen[n] == nil || !subset(known.Needs, s.Seen[n].Has) }
+		if f.Stage == shrinkingFaults && known.Stage > shrinkingFaults && !slices.ContainsFunc(f.Runs, lacks) {
+			names = append(names, known.Name)
+		}
+	}
+	return names
 }
 
 // sameCause returns another finding that explains the smallest scenario of this one, or nil. Any

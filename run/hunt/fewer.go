@@ -144,11 +144,38 @@ func remove(doc *yaml.Node, faults []*yaml.Node) {
 		sequence.Content = left
 	}
 	dropIdleMoments(doc)
+	dropIdleSteps(doc)
 	schedule := field(doc, "nemesis")
 	schedule.Content = slices.DeleteFunc(schedule.Content, func(entry *yaml.Node) bool {
 		sequence := field(entry, "sequence")
 		return sequence != nil && !slices.ContainsFunc(sequence.Content, hasFault)
 	})
+}
+
+// dropIdleSteps removes what is left of faults that are gone: a recovery right after another one,
+// and the early end of a fault that is over anyway.
+func dropIdleSteps(doc *yaml.Node) {
+	recovered := func(step *yaml.Node) bool { return step.Content[1].Value == "recovered" }
+	for _, list := range sequences(doc) {
+		var left, since []*yaml.Node // since the last fault or recovery
+		back := false
+		for _, step := range list.Content {
+			if since = append(since, step); back && recovered(step) {
+				since = nil
+			} else if recovered(step) || !waits(step) || isMoment(step) {
+				left, since, back = append(left, since...), nil, recovered(step)
+			}
+		}
+		list.Content = append(left, since...)
+	}
+	for _, step := range steps(doc) {
+		if inner, name := field(step, "meanwhile"), field(step, "name"); inner != nil && name != nil {
+			last := len(inner.Content) - 1
+			if end := inner.Content[last].Content; last > 0 && end[0].Value == "end" && end[1].Value == name.Value {
+				inner.Content = inner.Content[:last]
+			}
+		}
+	}
 }
 
 // remaining returns the steps of a list that are not gone. Of the waits on both sides of a fault

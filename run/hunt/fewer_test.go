@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"gopkg.in/yaml.v3"
 )
 
 // Faults go first, in halves. Their waits and ends go with them, and the faults inside them take
@@ -52,5 +54,33 @@ nemesis:
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+func TestNarrow(t *testing.T) {
+	f := &Finding{Rejected: []Attempt{{What: atOnce + "a; b; c"}, {What: atOnce + "a; d"}}}
+	f.narrow(Attempt{What: "a"})
+	for what, want := range map[string]bool{atOnce + "b; c": true, "b": false, "d": true, atOnce + "d; e": true} {
+		if slices.ContainsFunc(f.Rejected, Attempt{What: what}.includes) != want {
+			t.Errorf("%q is known to fail: %t", what, !want)
+		}
+	}
+}
+
+func TestDropIdleSteps(t *testing.T) {
+	const back = "{wait: 1s}, {until: recovered, within: 4s}, "
+	read := func(steps string) *small {
+		s, err := compact([]byte("name: a\nworkload: {duration: 1m}\nnemesis: [{at: 1s, sequence: [" + steps + "]}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	doc := read("{kill: n1, name: a, meanwhile: [{wait: 2s}, {end: a}]}, " + back + back + "{restart: n2}, " + back).doc()
+	dropIdleSteps(doc)
+	text, _ := yaml.Marshal(doc)
+	want := read("{kill: n1, meanwhile: [{wait: 2s}]}, " + back + "{restart: n2}, " + back)
+	if got, err := compact(text); err != nil || string(got.text) != string(want.text) {
+		t.Errorf("%v, got\n%s", err, text)
 	}
 }

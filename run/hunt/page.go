@@ -25,11 +25,11 @@ const mostLinks = 5
 func (h *hunt) writePage() error {
 	page := report.Hunt{Title: h.name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
 		Doubt: h.state.Doubt(), Undecided: h.reports("run", h.state.Undecided), Moments: h.state.Learned.Moments.rows()}
-	for i, f := range h.state.Findings {
+	for i, f := range h.state.Ranked() {
 		text, _ := os.ReadFile(h.file(f)) // the hunt has said so if there is none
 		control, _ := os.ReadFile(h.controlFile(f))
-		row := report.HuntFinding{Anomaly: f.Anomalies[0], Message: f.Message, Others: f.Messages()[1:], Often: f.Often(),
-			Text: string(text), Control: string(control), Drawing: h.draw(f, i)}
+		row := report.HuntFinding{Anomaly: f.Anomalies[0], Message: f.Message, Others: f.Messages()[1:],
+			Often: h.state.Status(f), Text: string(text), Control: string(control), Drawing: h.draw(f, i)}
 		if dir := history.RunDir(h.path(f.Name)); exists(dir.Report()) {
 			row.Reports = append(row.Reports, report.HuntReport{Name: "the smallest scenario", Page: f.Name + "/report.html"})
 		}
@@ -105,6 +105,21 @@ func (f *Finding) Messages() []string {
 		all = append(all, cmp.Or(f.Others[name], "Also found: "+name+"."))
 	}
 	return all
+}
+
+// Ranked returns the findings, first those that the hunt knows best.
+func (s *State) Ranked() []*Finding {
+	return slices.SortedStableFunc(slices.Values(s.Findings), func(a, b *Finding) int {
+		return cmp.Or(b.Stage-a.Stage, len(s.Suspects(a))-len(s.Suspects(b)))
+	})
+}
+
+// Status says how often a finding comes back, and whether it may belong to another one.
+func (s *State) Status(f *Finding) string {
+	if names := s.Suspects(f); len(names) > 0 {
+		return fmt.Sprintf("%s It may have the same cause as %s.", f.Often(), strings.Join(names, " or "))
+	}
+	return f.Often()
 }
 
 // Often says how often the anomaly comes back.

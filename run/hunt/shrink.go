@@ -83,8 +83,23 @@ type Attempt struct {
 
 // includes reports whether an attempt makes all changes of another one.
 func (a Attempt) includes(other Attempt) bool {
-	parts := func(a Attempt) []string { return strings.Split(strings.TrimPrefix(a.What, atOnce), "; ") }
-	return a == other || a.Nth == other.Nth && strings.HasPrefix(a.What, atOnce) && subset(parts(other), parts(a))
+	return a == other || a.Nth == other.Nth && strings.HasPrefix(a.What, atOnce) && subset(other.parts(), a.parts())
+}
+
+func (a Attempt) parts() []string { return strings.Split(strings.TrimPrefix(a.What, atOnce), "; ") }
+
+// narrow notes that a change is made. If it was a part of one that failed, the other parts would
+// now lead to the very scenario that failed.
+func (f *Finding) narrow(made Attempt) {
+	for i, a := range f.Rejected {
+		rest := slices.DeleteFunc(a.parts(), func(part string) bool { return slices.Contains(made.parts(), part) })
+		if len(rest) == 1 {
+			f.Rejected[i].What = rest[0]
+		} else if len(rest) > 1 {
+			f.Rejected[i].What = atOnce + strings.Join(rest, "; ")
+		}
+	}
+	f.Rejected = union(nil, f.Rejected)
 }
 
 // shrink tries one change that makes the faults or the settings of a finding smaller. If none is
@@ -143,5 +158,5 @@ func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
 		return nil
 	}
 	h.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, atOnce))
-	return h.adopt(f, next, t, func() {})
+	return h.adopt(f, next, t, func() { f.narrow(c.Attempt) })
 }
