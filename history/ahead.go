@@ -1,9 +1,11 @@
 package history
 
 import (
+	"bytes"
 	"io"
 	"iter"
 	"runtime"
+	"slices"
 )
 
 // batch is a block of lines and the events decoded from them.
@@ -76,7 +78,7 @@ func (r *Reader) fill(spare <-chan *batch, work, ordered chan<- *batch) {
 func decodeAll(work <-chan *batch) {
 	d := newDecoder()
 	for b := range work {
-		b.events = b.events[:0]
+		b.events = slices.Grow(b.events[:0], bytes.Count(b.lines.left, []byte("}\n")))
 		for b.err == nil {
 			line, ok := b.lines.next()
 			if !ok {

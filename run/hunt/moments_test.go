@@ -131,7 +131,7 @@ func TestRecoveries(t *testing.T) {
 		testenv.Need(t, "fuse", errors.New("this machine has no disks that can fail"))
 	}
 	for _, without := range [][]string{nil, {"power-loss", "torn-power-loss"}} {
-		s, err := space.drawWith(lessons{without: without}, 1, recoveriesEvery/2)
+		s, err := space.drawWith(lessons{without: without}, 1, groupSize+2)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // recoveriesEvery is the number of runs of which one interrupts recoveries.
-const recoveriesEvery = 3 * groupSize
+const recoveriesEvery = 4 * groupSize
 
 // diskCall is the moment before or after a call to a disk.
 type diskCall struct{ when, name string }
@@ -35,7 +35,7 @@ var callsOfRecovery = []struct {
 // one, a node restarts again and again, and crashes each time at another call to its disk. A wait
 // for a kind of call meets only the first one, but each step of a recovery leaves other files.
 func (d draft) withRecoveries(n int, kinds []nemesis.Kind) *scenario.Scenario {
-	if n%recoveriesEvery != recoveriesEvery/2 || d.base.Flat || d.diskless.Load() || len(d.ofDisks) == 0 {
+	if n%recoveriesEvery != groupSize+2 || d.base.Flat || d.diskless.Load() || len(d.ofDisks) == 0 {
 		return nil
 	}
 	w := d.writer(slices.Concat(kinds, d.ofDisks))

@@ -15,9 +15,9 @@ import (
 
 // The length of a sequence. Nearly every known bug shows within ten seconds, if it shows at all.
 const (
-	mostEpisodes = 6
+	mostEpisodes = 8
 	crashRounds  = 8
-	enoughTime   = 7 * time.Second // no episode begins later
+	enoughTime   = 7 * time.Second // for one fault
 )
 
 // writer writes the faults of one run as YAML.
@@ -115,7 +115,10 @@ func (w *writer) episodeSteps() (steps []string) {
 	w.length = 0
 	w.again = w.chance(10)
 	seed := w.random.Uint64()
-	for i := 0; i < mostEpisodes && w.length < enoughTime; i++ {
+	// The other kinds of runs grow with the time-outs. Episodes would else get little of a slow
+	// system's time.
+	enough := min(max(16*w.beat, 10*time.Second), 25*time.Second)
+	for i := 0; i < mostEpisodes && w.length < enough; i++ {
 		if w.again {
 			w.random = rand.New(rand.NewPCG(seed, 0))
 		}
