@@ -52,10 +52,14 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 	return err
 }
 
-// impatient returns a context that ends after Options.GiveUp, if that is set.
+// impatient returns a context that ends after Options.GiveUp, if that is set. It ends sooner in a
+// run that has the anomaly for which it was made.
 func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFunc) {
 	if r.o.GiveUp == 0 {
 		return ctx, func() {}
+	}
+	if r.o.StopAt != "" && r.halted.Load() {
+		return context.WithTimeout(ctx, min(r.o.GiveUp, 3*time.Second+2*r.bounds.startup))
 	}
 	return context.WithTimeout(ctx, r.o.GiveUp)
 }

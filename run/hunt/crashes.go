@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"slices"
 	"strings"
 
 	"schism/internal/lazy"
@@ -16,24 +15,37 @@ var (
 	// Quoted text after a space is a value. In a line of JSON, it follows a colon.
 	values    = lazy.Regexp(` "[^"]*"| '[^']*'|[\w.-]*[\d/][\w./-]*`)
 	plainWord = lazy.Regexp(`[A-Za-z]{3,}`)
+	// Any bug can end like this. A wrong index also fails in other words at each place that uses it.
+	vague      = lazy.Regexp(`runtime error|NullPointer`)
+	outOfRange = lazy.Regexp(`(?i)out( |of)(range|bounds)`)
 )
 
-// crashReason returns the first words of a crashed node in the message of an anomaly, without
-// numbers, paths and values. It is "" if they name no cause.
-func crashReason(message string) string {
+// crashReasons returns the first words of each crashed node in the message of an anomaly, without
+// numbers, paths and values. It leaves out those that name no cause.
+func crashReasons(message string) (reasons []string) {
 	const enough = 12
-	found := lastWords().FindStringSubmatch(message)
-	if found == nil || !complaint().MatchString(found[1]) {
-		return ""
+	for _, found := range lastWords().FindAllStringSubmatch(message, -1) {
+		if complaint().MatchString(found[1]) {
+			words := plainWord().FindAllString(values().ReplaceAllString(found[1], " "), enough)
+			reasons = append(reasons, strings.Join(words, " "))
+		}
 	}
-	return strings.Join(plainWord().FindAllString(values().ReplaceAllString(found[1], " "), enough), " ")
+	return reasons
 }
 
 // sameCrash compares the messages of two anomalies. sure is false unless both name their cause.
 func sameCrash(a, b string) (same, sure bool) {
-	a, b = crashReason(a), crashReason(b)
-	vague := slices.ContainsFunc([]string{"runtime error", "NullPointer"}, func(words string) bool {
-		return a == b && strings.Contains(a, words) // any bug can end like this
-	})
-	return a == b, a != "" && b != "" && !vague
+	ours, theirs := crashReasons(a), crashReasons(b)
+	sure = len(ours) > 0 && len(theirs) > 0
+	for _, one := range ours {
+		for _, other := range theirs {
+			if one == other && !vague().MatchString(one) {
+				return true, true
+			}
+			if one == other || outOfRange().MatchString(one) && outOfRange().MatchString(other) {
+				same, sure = true, false
+			}
+		}
+	}
+	return same, sure
 }

@@ -25,6 +25,9 @@ func TestExplains_Crash(t *testing.T) {
 		{`{"level":"fatal","ts":1.5,"msg":"no log"}`, `{"level":"fatal","ts":2.5,"msg":"no lock"}`, "kill", false},
 		{"became follower", "sent a heartbeat", "kill", true},
 		{"became follower", "became follower", "partition", false},
+		{"panic: index out of range [4]", "panic: slice bounds out of range [4:2]", "kill", true},
+		{"panic: index out of range [4]", nilMap, "kill", false},
+		{"panic: no log; n2 exited unexpectedly, exit status 2: panic: no lock", "panic: no lock", "partition", true},
 		{nilMap, nilMap, "kill", true},
 		{nilMap, nilMap, "partition", false},
 	} {

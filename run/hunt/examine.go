@@ -36,14 +36,12 @@ func (h *hunt) next() *Finding {
 // left estimates how long the remaining repetitions of a finding take, one after the other.
 func (s *State) left(f *Finding) time.Duration {
 	scenarios := []int{shrinkingFaults: 12, shrinkingSettings: 9, counting: 4, controlling: 2}[f.Stage]
-	took, share := f.Took, f.Share
-	if share == 0 { // what few runs have shown often needs all attempts to come back
-		took, share = cmp.Or(s.Seen[f.Runs[0]], new(sighting)).Took+s.Learned.Startup, min(1, float64(len(f.Runs))/4)
-	}
+	// What few runs have shown often needs all attempts to come back.
+	share := cmp.Or(f.Share, min(1, float64(len(f.Runs))/4))
 	if f.Stage == counting && f.stuck() {
 		return stuckCheck * turn
 	}
-	return took * time.Duration(scenarios*tries(share))
+	return s.took(f) * time.Duration(scenarios*tries(share))
 }
 
 func (h *hunt) fixed(n int) bool { return h.state.Seen[n] != nil && h.state.Seen[n].Fixed }

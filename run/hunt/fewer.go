@@ -194,7 +194,7 @@ func remaining(steps, gone []*yaml.Node) (left []*yaml.Node) {
 			left = append(left, step)
 		case first >= 0: // earlier steps wait for an effect of the fault that is gone
 			left = append(left, inside[first:]...)
-		case hasFault(step) && i+1 < len(steps) && waits(steps[i+1]):
+		case hasFault(step) && i+1 < len(steps) && waits(steps[i+1]) && !isMoment(steps[i+1]):
 			for len(left) > 0 && waits(left[len(left)-1]) {
 				left = left[:len(left)-1]
 			}

@@ -60,6 +60,7 @@ type shortcuts struct {
 	anomaly string        // ends a run
 	limit   time.Duration // of a whole run
 	giveUp  time.Duration // see run.Options
+	guess   bool          // a run that gives up counts as one that is stuck
 }
 
 // trial is a repetition that is over. It has no result if it has no verdict.
@@ -75,7 +76,12 @@ type trial struct {
 func (h *hunt) repeat(
 	ctx context.Context, f *Finding, s *scenario.Scenario, why string, more func(tally) int,
 ) (t tally, err error) {
-	h.locked(func() { h.doing, t.wanted, t.known = f.Name+": "+why, f.Anomalies[0], f.Message })
+	h.locked(func() {
+		h.doing, t.wanted, t.known = f.Name+": "+why, f.Anomalies[0], f.Message
+		if patience := h.state.patience(f); !f.stuck() && patience > 0 { // another bug may leave the system stuck
+			h.ends.giveUp = max(patience, 5*h.state.Learned.usualRecovery(s))
+		}
+	})
 	t.messages, t.times = make(map[string]string), make(map[string]int)
 	needed, enough := context.WithCancel(ctx)
 	over, begun := make(chan trial), 0
@@ -132,7 +138,7 @@ func (h *hunt) try(ctx context.Context, s *scenario.Scenario, dir string) trial 
 func (h *hunt) note(t *tally, one trial) error {
 	switch t.runs++; {
 	case one.result == nil:
-	case h.ends.giveUp > 0 && seemsStuck(one.result):
+	case h.ends.guess && seemsStuck(one.result):
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
 	case t.add(one.result, h.state.news(one.result)):
 		t.longest = max(t.longest, one.took)
@@ -146,7 +152,7 @@ func (h *hunt) note(t *tally, one trial) error {
 func (h *hunt) sample(ctx context.Context, f *Finding, c change, more func(tally) int) (*small, tally, error) {
 	h.locked(func() {
 		if h.ends.anomaly = f.Anomalies[0]; f.stuck() {
-			h.ends.giveUp = h.state.Learned.usualRecovery(c.s)
+			h.ends.giveUp, h.ends.guess = h.state.Learned.usualRecovery(c.s), true
 			hurry(c.s, h.ends.giveUp)
 		}
 		h.fit(c.s)

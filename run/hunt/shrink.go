@@ -136,11 +136,19 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 
 // patience returns how long a run of a smaller scenario may take; 0: there is no limit. Without one
 // of its faults, a scenario may wait in vain for a new leader, or show a slow anomaly instead.
-func (f *Finding) patience() time.Duration {
-	if f.Took == 0 {
+func (s *State) patience(f *Finding) time.Duration {
+	if s.took(f) == 0 {
 		return 0
 	}
-	return 2*f.Took + 8*time.Second
+	return 2*s.took(f) + 8*time.Second
+}
+
+// took returns how long a run needs to show a finding; 0: that is unknown.
+func (s *State) took(f *Finding) time.Duration {
+	if first := s.Seen[f.Runs[0]]; f.Took == 0 && first != nil && first.Took > 0 {
+		return first.Took + s.Learned.Startup
+	}
+	return f.Took
 }
 
 // attempt adopts a change if the anomaly still comes back about as often. A single run is not
@@ -148,7 +156,7 @@ func (f *Finding) patience() time.Duration {
 func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
-	h.ends.limit = f.patience()
+	h.locked(func() { h.ends.limit = h.state.patience(f) })
 	next, t, err := h.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times) })
 	if err != nil {
 		return err

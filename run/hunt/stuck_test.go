@@ -72,3 +72,19 @@ func TestStuck_OnlySlow(t *testing.T) {
 		}
 	})
 }
+
+// Repetitions of another anomaly do not wait for the proof that a system is stuck, and do not count
+// such a run.
+func TestStuck_OtherFinding(t *testing.T) {
+	h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}")
+	h.state.Seen[1].Took = 10 * time.Second
+	h.play = func(context.Context, *scenario.Scenario, string, *reuse) (*checker.Result, error) {
+		if h.ends.giveUp < 20*time.Second || h.ends.giveUp > 30*time.Second {
+			t.Errorf("a repetition gives up after %v", h.ends.giveUp)
+		}
+		return &checker.Result{Incidents: []string{final.NoService}}, nil
+	}
+	if err := h.examineAll(t.Context()); err != nil || h.state.Findings[0].Share > 0 {
+		t.Errorf("%s %v", h.state.Findings[0].Often(), err)
+	}
+}
