@@ -38,7 +38,7 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		Report: r.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
 		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
 		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Recovery: r.recovery(), Lists: r.lists(),
-		Eventual: slices.Contains(r.s.Checks, judge.Eventual),
+		Eventual: slices.Contains(r.s.Checks, judge.Eventual), Clients: r.s.Workload.Clients / len(r.s.Nodes()),
 	}
 	if err = last.Read(ctx, process); err == nil {
 		last.ReadLists(ctx)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"schism/checker/nodes"
@@ -48,6 +49,7 @@ type Reader struct {
 	Keys      []string // that clients have used
 	Reused    bool     // the cluster also holds the keys of earlier runs
 	Dial      func(node string) workload.Client
+	Clients   int           // that each node had in the workload, so it takes as many now
 	Timeout   time.Duration // of one operation
 	ValueSize int
 	Eventual  bool // the system only promises that its nodes agree at the end
@@ -56,6 +58,7 @@ type Reader struct {
 	Lists
 
 	began  time.Time       // of Read, on the clock of the run
+	mu     sync.Mutex      // guards free, served and Service while several lookers read
 	free   history.Process // the first number that no read has used
 	served map[string]bool // the nodes that have answered a read
 	// troubled is true if the cluster did not recover in time for the last reads. Of the nodes, behind
@@ -326,7 +329,7 @@ func (r *Reader) note(p history.Process, node string, outcome history.Kind) {
 	if r.served == nil {
 		r.served = make(map[string]bool)
 	}
-	r.free, r.served[node] = p+1, r.served[node] || outcome == history.OK
+	r.free, r.served[node] = max(r.free, p+1), r.served[node] || outcome == history.OK
 }
 
 // notLookedAt records why the final looks did not come to their end. Nothing is missing if it is

@@ -27,21 +27,13 @@ func (r *Reader) finalLooks(
 	if r.Kind.Look == nil {
 		return looks, "", nil
 	}
-	l := looker{Reader: r, process: process, through: through, clients: make(map[string]workload.Client),
-		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string),
-		failures: make(map[string]uint), shown: make(map[string]map[string]history.Value), timeout: r.Timeout}
+	r.free = process
+	l := r.newLooker(through)
 	defer l.close()
 	waiting.Next(ctx, "the final reads")
 	looks.Keys = len(r.Keys)
-	for _, key := range r.Keys {
-		waiting.Seen(ctx, fmt.Sprintf("%d of %d keys are read", looks.Read, looks.Keys))
-		if missing, err = l.read(ctx, key); err != nil || missing != "" {
-			return looks, missing, err
-		}
-		if ctx.Err() != nil {
-			return looks, "", nil // another incident says why
-		}
-		looks.Read++
+	if looks.Read, missing, err = l.readKeys(ctx); err != nil || missing != "" || ctx.Err() != nil {
+		return looks, missing, err // after an interrupt, another incident says why
 	}
 	if err = l.rejoin(ctx); err != nil {
 		return looks, "", err
@@ -69,8 +61,7 @@ func (r *Reader) finalLooks(
 // looker makes the final looks.
 type looker struct {
 	*Reader
-	process  history.Process // of the next operation
-	timeout  time.Duration   // of one read; it grows if no node answers in time
+	timeout  time.Duration // of one read; it grows if no node answers in time
 	through  func(context.Context) ([]string, error)
 	clients  map[string]workload.Client // by node
 	failures map[string]uint            // of each node, in a row
@@ -82,6 +73,12 @@ type looker struct {
 	// end.
 	shown map[string]map[string]history.Value
 	final bool // the waiting is over: what a read lacks now is lost
+}
+
+func (r *Reader) newLooker(through func(context.Context) ([]string, error)) *looker {
+	return &looker{Reader: r, through: through, clients: make(map[string]workload.Client),
+		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string),
+		failures: make(map[string]uint), shown: make(map[string]map[string]history.Value), timeout: r.Timeout}
 }
 
 func (l *looker) close() {
@@ -276,13 +273,14 @@ func (l *looker) finalLook(ctx context.Context, node, key string) (a workload.An
 	if op.Model, op.Size = l.Kind.Model, l.ValueSize; l.final {
 		op.Name = history.Final
 	}
-	began := time.Now()
-	a, err = workload.Do(l.Recorder, l.clients[node], l.process, node, op, l.timeout)
+	began, process := time.Now(), l.newProcess()
+	a, err = workload.Do(l.Recorder, l.clients[node], process, node, op, l.timeout)
 	took = time.Since(began)
-	l.note(l.process, node, a.Kind)
-	l.process++
 	l.heard[node] = l.heard[node] || a.Kind == history.OK || took < l.timeout
+	l.mu.Lock()
+	l.note(process, node, a.Kind)
 	l.Service.of(reads).now[node] = a.Kind == history.OK
+	l.mu.Unlock()
 	if d, ok := l.Generator.(workload.Deliverer); ok {
 		d.Done(op, a)
 	}

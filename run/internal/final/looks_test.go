@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -249,6 +250,52 @@ func TestFinalLooks_LateNodeConverges(t *testing.T) {
 			func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
 		if err != nil || missing != "" || !history.IsNil(last) {
 			t.Errorf("the last read at n2 has %s; missing %q, error %v", last, missing, err)
+		}
+	})
+}
+
+// notebook is a Recorder that keeps the events.
+type notebook struct {
+	sync.Mutex
+	events []history.Event
+}
+
+func (n *notebook) Record(e history.Event) (history.Event, error) {
+	n.Lock()
+	defer n.Unlock()
+	n.events = append(n.events, e)
+	return e, nil
+}
+
+// Slow reads of many keys go on side by side. Each node still reads each key once, also one that
+// was silent at first.
+func TestFinalLooks_SideBySide(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const keys, each = 400, 100 * time.Millisecond
+		began, book := time.Now(), new(notebook)
+		r := readerOf("register", func(node string) workload.Client {
+			if node == "n2" && time.Since(began) < 5*time.Second {
+				return sluggish(time.Hour)
+			}
+			return map[string]sluggish{"n1": sluggish(each)}[node]
+		}, 30*time.Second)
+		for r.Recorder, r.Timeout, r.Clients = book, time.Second, 4; len(r.Keys) < keys; {
+			r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
+		}
+		looks, missing, err := r.finalLooks(t.Context(), 1,
+			func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
+		took := time.Since(began)
+		if err != nil || missing != "" || looks.Read != keys || took < keys*each/4 || took > keys*each/3 {
+			t.Errorf("%+v in %v, missing %q, error %v", looks, took, missing, err)
+		}
+		read, processes := make(map[string]bool), make(map[history.Process]bool)
+		for _, e := range book.events {
+			if processes[e.Process] = true; e.Kind == history.OK {
+				read[e.Node+e.Key] = true
+			}
+		}
+		if len(read) != 2*keys || 2*len(processes) != len(book.events) || processes[r.free] {
+			t.Errorf("%d reads succeeded; %d events have %d processes", len(read), len(book.events), len(processes))
 		}
 	})
 }

@@ -63,8 +63,13 @@ func (r *Reader) AwaitRecovery(ctx context.Context) error {
 	var failures []failure
 	for {
 		now := clock.Since(ctx, r.began)
-		if next := p.round(ctx, suspects); ctx.Err() == nil || failures == nil { // else they say "canceled"
+		if next := p.round(ctx, suspects); ctx.Err() == nil {
 			failures = next
+		} else if failures == nil {
+			for _, f := range next {
+				f.why = "no attempt has succeeded yet" // its error may be the interrupt
+				failures = append(failures, f)
+			}
 		}
 		if p.err != nil || len(failures) == 0 {
 			return p.err
@@ -78,7 +83,8 @@ func (r *Reader) AwaitRecovery(ctx context.Context) error {
 		for _, f := range failures {
 			suspects = append(suspects, f.node)
 		}
-		waiting.Seen(ctx, strings.TrimPrefix(failures[0].node+": "+failures[0].why, ": "))
+		waiting.Seen(ctx, fmt.Sprintf("%v or more are left; %s", max(0, limit-had).Round(time.Second),
+			strings.TrimPrefix(failures[0].node+": "+failures[0].why, ": ")))
 		var doubt string
 		switch {
 		case r.Disturbed():

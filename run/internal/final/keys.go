@@ -1,0 +1,81 @@
+package final
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"schism/history"
+	"schism/internal/waiting"
+	"schism/workload"
+)
+
+// A read may take a heartbeat or two, and a run may have a thousand keys. So further lookers help
+// the first one if that is still far from its end after a second.
+const (
+	helpAfter   = time.Second
+	helpFrom    = 30 // keys that are left
+	mostLookers = 8
+)
+
+// readKeys reads each key once, and returns how many it has read. It ends at the first that fails.
+func (l *looker) readKeys(ctx context.Context) (read int, missing string, err error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var taken, done atomic.Int64
+	var failed sync.Once
+	next := func(by *looker) bool {
+		i := int(taken.Add(1)) - 1
+		if i >= len(l.Keys) {
+			return false
+		}
+		waiting.Seen(ctx, fmt.Sprintf("%d of %d keys are read", done.Load(), len(l.Keys)))
+		if why, failure := by.read(ctx, l.Keys[i]); why != "" || failure != nil {
+			failed.Do(func() { missing, err = why, failure })
+			stop()
+		} else if ctx.Err() == nil {
+			done.Add(1)
+		}
+		return ctx.Err() == nil
+	}
+	var helpers []*looker
+	var group sync.WaitGroup
+	for began := time.Now(); next(l); {
+		for time.Since(began) > helpAfter && len(l.Keys)-int(taken.Load()) >= helpFrom && 1+len(helpers) < l.lookers() {
+			helper := l.newLooker(l.through)
+			helper.timeout, helpers = l.timeout, append(helpers, helper)
+			group.Go(func() {
+				defer helper.close()
+				for next(helper) {
+				}
+			})
+		}
+	}
+	group.Wait()
+	for _, helper := range helpers {
+		for node, keys := range helper.late {
+			l.late[node] = append(l.late[node], keys...)
+		}
+	}
+	return int(done.Load()), missing, err
+}
+
+// lookers returns how many may read side by side. That is one if later reads depend on theirs.
+func (r *Reader) lookers() int {
+	_, consumes := r.Generator.(workload.Consumer)
+	_, delivers := r.Generator.(workload.Deliverer)
+	if consumes || delivers || r.Kind.Drains || r.Eventual {
+		return 1
+	}
+	return min(r.Clients, mostLookers)
+}
+
+// newProcess returns the number of the next read.
+func (r *Reader) newProcess() history.Process {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.free++
+	return r.free - 1
+}
