@@ -115,7 +115,7 @@ func (s *Scenario) checkNames(d *strictyaml.Document) {
 	}
 	if some := len(s.Expect.Anomalies)+len(s.Expect.Allow) > 0; s.Expect.Verdict == checker.Invalid && !some {
 		d.Errorf("anomalies: [stale-read], for example", []any{&s.Expect.Verdict, &s.Expect},
-			"invalid is expected, and no anomaly is: whatever is found would not be as expected")
+			"the verdict invalid needs the anomalies that you expect")
 	}
 }
 

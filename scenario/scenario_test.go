@@ -171,7 +171,7 @@ func TestParse_Errors(t *testing.T) {
 			`unknown anomaly "stale-reads" (did you mean stale-read?)`},
 		"anomaly and valid": {"verdict: valid", "anomalies: [stale-read]",
 			"anomalies are expected, but not the verdict invalid"},
-		"invalid by what": {"verdict: valid", "verdict: invalid", "invalid is expected, and no anomaly is"},
+		"invalid by what": {"verdict: valid", "verdict: invalid", "the verdict invalid needs the anomalies"},
 		"unknown verdict": {"verdict: valid", "verdict: vallid", `verdict "vallid"`},
 		"unknown check": {"expect:", "checks: [linear]\nexpect:",
 			`unknown check "linear" (did you mean linearizable?)`},

@@ -173,7 +173,7 @@ func (c *client) attempt(
 }
 
 // noCreate is why a cas that expects no value is not sent.
-const noCreate = "the cas expects no value, and the scenario has no request create"
+const noCreate = "a cas of a new key needs client.create"
 
 func (c *client) note(arrow, node string, what fmt.Stringer) {
 	if c.transcript != nil {
