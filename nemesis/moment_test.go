@@ -100,6 +100,8 @@ func TestRun_Moments(t *testing.T) {
 		"at other nodes": {steps: "{until: {log: elected, at: leader}" + kill, proof: "!none of n2 wrote such a line"},
 		"optional": {steps: "{until: {log: never, at: n3, optional: true}" + kill, kill: "n3 at 2s",
 			proof: "1 of 1 processes gone"},
+		"optional, beside frozen nodes": {kill: "n3", proof: "1 of 1 processes gone",
+			steps: "{pause: [n1, n2, n4, n5], meanwhile: [{until: {log: never, optional: true}" + kill + "]}"},
 		"it ends a fault": {steps: "{kill: n1, until: {log: elected}, within: 2s}, {kill: n2}", kill: "n2 at 1.501s",
 			proof: "1 of 1 processes gone"},
 		"inside a fault": {steps: "{pause: n1, meanwhile: [{until: {log: elected}, within: 1s}, {kill: n1}]}", kill: "n1",

@@ -105,7 +105,8 @@ func (w *watch) await(run context.Context, within time.Duration) (err error) {
 	case !w.moment.Optional:
 		return fmt.Errorf("not true within %v: %s", within, missing)
 	}
-	w.node = w.nodes[max(0, slices.IndexFunc(w.nodes, func(node string) bool { return !w.n.Env.KeepsDown(node) }))]
+	runs := func(node string) bool { return !w.n.Env.KeepsDown(node) && !w.n.Env.paused.holds(node) }
+	w.node = w.nodes[max(0, slices.IndexFunc(w.nodes, runs))]
 	return w.closeExcept(run, "")
 }
 

@@ -57,7 +57,9 @@ func drawMix(random *rand.Rand, s *scenario.Scenario) string {
 		if f == history.Read {
 			share = pick(random, []int{1, 1, 1, 4, 20})
 		} else if left > 2 && !kind.Optional && random.IntN(3) == 0 {
-			share, left = 0, left-1
+			if share, left = 0, left-1; f == history.Write { // a cas may be unable to create a key
+				share = 1
+			}
 		}
 		shares = append(shares, fmt.Sprintf("%s: %d", f, share))
 	}

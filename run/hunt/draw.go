@@ -178,6 +178,8 @@ func (d *draft) withFaults(n int, kinds []nemesis.Kind) (one *scenario.Scenario,
 	}
 	if n%2 == 0 { // otherwise later writes cover what a node has lost
 		d.writeOnce(30)
+	} else if d.calm.Workload.Rate >= 100 {
+		d.writeOnce(10)
 	}
 	for range maxDraws {
 		if one, err = d.with(d.schedule(kinds)); err == nil {

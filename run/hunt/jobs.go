@@ -97,7 +97,7 @@ func (j *jobs) change(do func()) {
 // run of a slow or a stuck system mostly waits, and nothing says beforehand how many of them fit.
 func (j *jobs) fill(ctx context.Context, usual int, room func() float64) {
 	// With less idle time, clients miss short anomalies.
-	const every, leastIdle, enoughIdle, mostTimes = 3 * time.Second, 0.2, 0.35, 4
+	const every, leastIdle, enoughIdle, mostTimes = 3 * time.Second, 0.15, 0.27, 4
 	j.change(func() { j.spare = 2 * usual })
 	for wait.For(ctx, every) {
 		switch idle := room(); {

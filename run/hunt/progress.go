@@ -51,13 +51,17 @@ func (h *hunt) slowest() (lines []string) {
 	return lines
 }
 
-// sayFixed warns of a scenario that allows only few clients. When a leader fails, all of them wait
-// for it, and none meets the next one.
+// sayFixed warns of a scenario that allows only few nodes or clients. When a leader fails, few
+// clients all wait for it, and none meets the next one.
 func (h *hunt) sayFixed() {
 	const few = 3 // for each node
 	s, err := h.parse(0)
 	if err == nil && !h.chooses("workload.clients") && s.Workload.Clients <= few*len(s.Nodes()) {
 		h.o.Say("the scenario allows only %s, who may miss short anomalies; without workload.clients, the hunt tries "+
 			"up to 60", checker.ShowCount(s.Workload.Clients, "client"))
+	}
+	const nodes = "cluster.nodes"
+	if _, five := h.parse(0, nodes+"=5"); err == nil && five == nil && !h.chooses(nodes) && len(s.Nodes()) == fewestNodes {
+		h.o.Say("some bugs need five nodes; without %s, the hunt tries three and five", nodes)
 	}
 }

@@ -45,7 +45,8 @@ func (d draft) withRecoveries(n int, kinds []nemesis.Kind) *scenario.Scenario {
 	w.beat = cmp.Or(w.election, min(w.beat, time.Second)) // no time-out matters here
 	w.registers()
 	w.choose("workload.rate", "150/s")
-	w.writeOnce(30)
+	w.choose("workload.clients", 60) // fewer cannot raise the load
+	w.writeOnce(15)
 	// The same node each time, because what a recovery has left shows only at the next start.
 	node := nemesis.Selector(pick(w.random, slices.DeleteFunc(slices.Clone(w.calm.Nodes()), func(node string) bool {
 		return !w.calm.Layout().Holds(node) || slices.Contains(w.calm.Layout().Spares, node)
@@ -59,6 +60,9 @@ func (d draft) withRecoveries(n int, kinds []nemesis.Kind) *scenario.Scenario {
 		}
 		for i := 0; i < c.hits && w.calls(c.name); i++ {
 			steps = append(steps, w.interrupted(node, absence, c.diskCall, 1+i+c.hits*later))
+			if c.behind { // the next kill must not come before it has used its files
+				steps = append(steps, w.newEpisode(node).rely()...)
+			}
 		}
 	}
 	steps = append(steps, fmt.Sprintf("{kill: %s, for: 10ms}", node), w.recovery(1))
@@ -80,7 +84,7 @@ func (w *writer) interrupted(node nemesis.Selector, absence string, c diskCall, 
 
 // fallingBehind writes a wait during which the log grows fast, if the system takes that load.
 func (w *writer) fallingBehind() string {
-	wait := fmt.Sprintf("{wait: %v}", max(1500*time.Millisecond, w.time(failover)))
+	wait := fmt.Sprintf("{wait: %v}", max(2500*time.Millisecond, w.time(failover)))
 	if !w.has("load") || len(w.lessons.set) > 0 {
 		return wait
 	}

@@ -35,6 +35,7 @@ type writer struct {
 	episodes int           // so far
 	length   time.Duration // of the sequence so far
 	again    bool          // all episodes are the same
+	demand   []string      // see demandWrite
 	round    int           // how often the hunt has been through all themes
 }
 

@@ -29,9 +29,10 @@ var shapes = []struct {
 	{4, (*episode).lateHeir},
 	{10, (*episode).blackout},
 	{5, (*episode).slowSuccessor},
-	{9, (*episode).diskErrors},
+	{7, (*episode).unanswered},
+	{4, (*episode).twoSides},
 	{8, (*episode).contest},
-	{10, (*episode).lateClients},
+	{8, (*episode).lateClients},
 }
 
 // episode writes one episode. Some meet an idle system, which has no next write to repair a state,
@@ -214,7 +215,11 @@ func (e *episode) comeback() string {
 	}
 	outer := e.fault(away, same)
 	name := e.name()
-	steps = append(steps, e.wait(pick(e.random, []float64{1, failover, 2 * failover})))
+	if e.chance(30) { // it will need a snapshot
+		steps, e.length = append(steps, e.fallingBehind()), e.length+e.time(2*failover)
+	} else {
+		steps = append(steps, e.wait(pick(e.random, []float64{unnoticed, 1, failover, 2 * failover})))
+	}
 	end, call := "{end: "+name+"}", e.callOfCatchUp()
 	switch other, _ := e.deposing(); {
 	case e.elects && e.chance(25): // it returns into an election
@@ -222,13 +227,13 @@ func (e *episode) comeback() string {
 	case call != "" && e.chance(70):
 		steps = append(steps, fmt.Sprintf("{until: {%s, at: nodes of %s, optional: true}, within: %v, end: %s}", call,
 			name, e.time(failover)+e.lessons.start.Round(time.Second), name), e.crash(same))
-	case e.can("kill"):
+	case e.can("kill") && e.chance(70):
 		steps = append(steps, end, e.wait(pick(e.random, []float64{unnoticed / 4, unnoticed, 1, failover})),
 			e.crash(pick(e.random, []nemesis.Selector{same, same, nemesis.All})))
 	default:
 		steps = append(steps, end)
 	}
-	if e.chance(50) {
+	if e.chance(70) {
 		steps = append(steps, e.promote()...)
 	}
 	return during(outer, steps...)
@@ -273,10 +278,16 @@ func (e *episode) promote() []string {
 	if e.can("transfer") {
 		return append(steps, "{"+e.fault(form("transfer", "$nodes"), same)+"}")
 	}
-	if kind, ok := e.deposing(); ok {
+	kind, ok := e.deposing()
+	if !ok {
+		return nil
+	} else if !e.leads || !e.canRely() || !e.can("kill") {
 		return append(steps, during(e.fault(kind, nemesis.Leader), e.untilReplaced()))
 	}
-	return nil
+	// The other follower misses the last writes, so it cannot win.
+	apart, end := e.fault(otherFollower, same), "{end: "+e.name()+"}"
+	kill := during(e.fault(form("kill", "$nodes"), nemesis.Leader), end, e.untilReplaced(), e.wait(unnoticed))
+	return append(steps, during(apart, append(e.untilWritten(), kill)...))
 }
 
 // lateHeir transfers the leadership to a follower that lags.
@@ -309,15 +320,35 @@ func (e *episode) blackout() string {
 	return during(outer, wait, during(dark, during(apart, endSlow, endDark, e.untilReplaced(), e.wait(unnoticed))))
 }
 
-// diskErrors lets the disks of a majority fail while clients write. Nodes that ignore the errors
-// acknowledge what no disk has, and they restart when the fault ends.
-func (e *episode) diskErrors() string {
-	names := slices.DeleteFunc([]string{"broken-disk", "full-disk"}, func(name string) bool { return !e.has(name) })
-	if len(names) == 0 {
+// unanswered lets the followers get writes whose outcome no node can report, and then the leader
+// fails. Its successor commits them. Nodes may have refused them by then, or may send them again.
+func (e *episode) unanswered() string {
+	if !e.elects || !e.can("delay", "kill", "one-way", "partition") {
 		return ""
 	}
-	nodes := pick(e.random, []nemesis.Selector{nemesis.All, nemesis.All, nemesis.Majority})
-	return "{" + e.fault(form(pick(e.random, names), "$nodes"), nodes) + ", for: " + e.spend(1) + "}"
+	e.victims = nemesis.Leader
+	hold := form("one-way", "{from: rest, to: $nodes}")
+	if e.lessons.leader.Forwards || e.chance(30) { // the other followers still commit what this one forwards
+		hold = form("delay", fmt.Sprintf("{by: %v, links: $nodes->one-follower}", e.time(0.5)))
+	}
+	outer := e.fault(hold, same)
+	away := pick(e.random, []nemesis.Kind{form("kill", "$nodes"), form("partition", isolations["partition"])})
+	return during(outer, during(e.fault(away, same), e.wait(failover)))
+}
+
+// twoSides cuts off a minority whose nodes still reach each other, with or without the leader. A
+// single node gets no answers that it could count wrongly.
+func (e *episode) twoSides() string {
+	size := (len(e.calm.Nodes()) - 1) / 2
+	if size < 2 || !e.aims() || !e.can("partition") {
+		return ""
+	}
+	var steps []string
+	for _, others := range []int{size, size - 1} {
+		split := e.fault(form("partition", fmt.Sprintf("[[leader, random(%d)], rest]", others)), same)
+		steps = append(steps, during(split, e.wait(2*failover)))
+	}
+	return strings.Join(steps, ", "+e.recovery(1)+", ")
 }
 
 // slowSuccessor replaces the leader while fsyncs are slow. The next one then leads for a while

@@ -52,9 +52,10 @@ func TestShapes(t *testing.T) {
 		`^\{delay: .*all->all.*leader changed.*end: a2.*leader changed.*end: a3`:               (*episode).succession,
 		`^\{cut: leader<->one-follower.*partition: \[leader, rest\].*kill: one-follower`:       (*episode).rival,
 		`^\{partition: .leader.*load: 5/s.*partition: .leader.*end: a1`:                        (*episode).longerLog,
-		`torn-power-loss: all`:            (*episode).blackout,
-		`^\{broken-disk: all`:             (*episode).diskErrors,
-		`^\{delay: .*all->all.*kill: one`: (*episode).contest,
+		`torn-power-loss: all`: (*episode).blackout,
+		`^\{one-way: .from: rest, to: leader.*kill: nodes of a1`:                 (*episode).unanswered,
+		`leader, random.2.*leader, random.1`:                                     (*episode).twoSides,
+		`^\{delay: .*all->all.*kill: one`:                                        (*episode).contest,
 		`^\{cut: clients->leader.*transfer: one-follower.*transfer: nodes of a1`: (*episode).lateClients,
 	} {
 		if all := drawnShapes(t, write, nil, set...); !slices.ContainsFunc(all, regexp.MustCompile(want).MatchString) {
@@ -63,6 +64,11 @@ func TestShapes(t *testing.T) {
 		for _, without := range [][]string{{"kill", "clock"}, {"power-loss", "transfer", "one-way"}, {"delay", "cut"}} {
 			drawnShapes(t, write, without, set...)
 		}
+	}
+	promoted := regexp.MustCompile(`nodes of a1, rest\], one-follower.*until: written.*kill: leader`)
+	if all := drawnShapes(t, (*episode).comeback, []string{"transfer"}, "cluster.nodes=3"); !slices.ContainsFunc(all,
+		promoted.MatchString) {
+		t.Errorf("without a transfer, no victim has to lead:\n%q", all)
 	}
 	if all := drawnShapes(t, (*episode).lateClients, nil); len(all) > 0 {
 		t.Errorf("clients that never retry get %q", all)

@@ -299,3 +299,16 @@ vary:
 		}
 	}
 }
+
+// A client may have a cas that cannot create a key.
+func TestDrawMix_KeepsWrites(t *testing.T) {
+	s, err := surveyed(t, store, "workload.name=register").parse(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := range uint64(30) {
+		if mix := drawMix(rand.New(rand.NewPCG(seed, 0)), s); strings.Contains(mix, "write: 0") {
+			t.Fatal(mix)
+		}
+	}
+}

@@ -20,8 +20,8 @@ type theme func(w *writer) (steps []string)
 // no later run has to use a cluster that is full of data.
 var themes = []theme{
 	(*writer).largeValues, (*writer).failingMaintenance, (*writer).eachLeads, (*writer).pausedLeader,
-	(*writer).longOutage, (*writer).manyWrites, (*writer).tornWrites, (*writer).failingMaintenance,
-	(*writer).largeValues,
+	(*writer).longOutage, (*writer).manyWrites, (*writer).tornWrites, (*writer).diskErrors,
+	(*writer).failingMaintenance, (*writer).largeValues,
 }
 
 // withTheme returns the scenario of the nth run, or nil if that has no theme.
@@ -127,6 +127,22 @@ func (w *writer) tornWrites() (steps []string) {
 	return steps
 }
 
+// diskErrors lets disks fail while clients write. Nodes that ignore the errors acknowledge what no
+// disk has, and they restart when the fault ends.
+func (w *writer) diskErrors() (steps []string) {
+	w.kinds = w.ofDisks
+	w.registers()
+	w.writeOnce(30)
+	for _, nodes := range []nemesis.Selector{nemesis.All, nemesis.Majority} {
+		for _, kind := range []string{"broken-disk", "full-disk"} {
+			if w.may(kind) && !w.diskless.Load() {
+				steps = append(steps, fmt.Sprintf("{%s: %s, for: 1s}", kind, nodes), w.recovery(1))
+			}
+		}
+	}
+	return steps
+}
+
 // manyWrites lets a node fall behind by thousands of writes, to hundreds of keys.
 func (w *writer) manyWrites() []string {
 	if w.registers() {
@@ -179,7 +195,7 @@ func (w *writer) catchingUp(load string) (steps []string) {
 		if slow != "" {
 			round = []string{during(slow, round...)}
 		}
-		steps = append(append(steps, round...), w.recovery(1))
+		steps = slices.Concat(steps, round, []string{w.recovery(1)}, e.rely())
 	}
 	return steps
 }
@@ -227,17 +243,6 @@ func (w *writer) failingTransfers() (steps []string) {
 		steps = append(steps, during(fault, inner...), w.recovery(1))
 	}
 	return steps
-}
-
-// demandWrite returns the step that waits for a write while a minority is away, and sets the limit
-// that makes it an anomaly if none succeeds. Only a system that elects leaders owes that write.
-func (w *writer) demandWrite() []string {
-	if !w.registers() || !w.writesEverywhere() || len(w.calm.Limits.Service) > 0 {
-		return nil
-	}
-	limit := 2 * w.calm.Slowest()
-	w.try(fmt.Sprintf("limits.service=[{f: write, unavailable: %v}]", limit))
-	return []string{fmt.Sprintf("{until: written, within: %v}", limit+limit/10+w.calm.Workload.Timeout)}
 }
 
 // replicas returns the nodes, if they are enough for a failover, and each of them serves reads of
@@ -314,6 +319,9 @@ func (w *writer) eachLeads() []string {
 		}
 	}
 	steps := w.episodeSteps()
+	for i := 0; i < len(nodes) && written == nil; i++ {
+		steps = append(steps, w.newEpisode(nemesis.Selector(nodes[i])).rely()...)
+	}
 	kind, e := pick(w.random, kinds), w.newEpisode(same)
 	text := cmp.Or(isolations[kind], "$nodes")
 	size, ring := (len(nodes)-1)/2, slices.Concat(nodes, nodes)

@@ -28,6 +28,7 @@ const (
 	longOutageRun
 	manyWritesRun
 	tornWritesRun
+	diskErrorsRun
 )
 
 // drawnInMemory returns the nth run of a hunt on a store in memory, which has only get and put.
@@ -210,5 +211,20 @@ func TestDraw_TornWrites(t *testing.T) {
 		if want := without == nil; torn != want || large != want {
 			t.Errorf("without %v: %v, with values of up to %v", without, faults(one), one.Workload.LargestValue)
 		}
+	}
+}
+
+// Each round of themes has both errors of disks, and a correct system may stay down after them.
+func TestDraw_DiskErrors(t *testing.T) {
+	s := surveyed(t, store)
+	if len(s.ofDisks) == 0 {
+		testenv.Need(t, "fuse", errors.New("this machine has no disks that can fail"))
+	}
+	one, err := s.draw(1, diskErrorsRun)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !subset([]string{"broken-disk", "full-disk"}, faults(one)) || slices.Contains(one.Checks, "recovery") {
+		t.Errorf("it has the faults %v and the checks %v", faults(one), one.Checks)
 	}
 }

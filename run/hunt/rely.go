@@ -1,0 +1,39 @@
+package hunt
+
+import "fmt"
+
+// A follower that is stuck looks healthy from outside: it names the leader, and forwards or refuses
+// requests as the others do. It shows only when a write needs it.
+
+// otherFollower cuts off the follower that is not the victim, in a cluster of three.
+var otherFollower = form("partition", "[[$nodes, rest], one-follower]")
+
+// canRely reports whether the system has three equal nodes, of which any two should serve.
+func (w *writer) canRely() bool {
+	return w.elects && w.can("partition") && len(w.calm.Nodes()) == fewestNodes &&
+		len(w.calm.Layout().DataAt)+len(w.calm.Layout().Spares) == 0
+}
+
+// rely returns steps that wait until the victim has caught up, because a write needs it. They are
+// empty if the system owes no such write.
+func (e *episode) rely() []string {
+	if !e.canRely() {
+		return nil
+	}
+	written := e.demandWrite()
+	if written == nil {
+		return nil
+	}
+	return []string{during(e.fault(otherFollower, same), written...), e.recovery(unnoticed)}
+}
+
+// demandWrite returns the step that waits for a write while a minority is away, and sets the limit
+// that makes it an anomaly if none succeeds. Only a system that elects leaders owes that write.
+func (w *writer) demandWrite() []string {
+	if len(w.calm.Limits.Service) == 0 && w.registers() && w.writesEverywhere() {
+		limit := 2 * w.calm.Slowest()
+		w.try(fmt.Sprintf("limits.service=[{f: write, unavailable: %v}]", limit))
+		w.demand = []string{fmt.Sprintf("{until: written, within: %v}", limit+limit/10+w.calm.Workload.Timeout)}
+	}
+	return w.demand
+}

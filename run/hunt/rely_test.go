@@ -1,0 +1,44 @@
+package hunt
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"schism/checker"
+)
+
+// Only the leader serves, and no node reports its role. A write that needs the deposed leader still
+// shows whether that follows. A system without a failover owes no such write.
+func TestRely(t *testing.T) {
+	for _, c := range []struct {
+		defect   string
+		failover time.Duration
+		want     checker.Verdict
+	}{
+		{"deposed-astray", time.Second, checker.Invalid},
+		{"deposed-late", time.Second, checker.Valid},
+		{"deposed-astray", 0, checker.Valid},
+	} {
+		d := &draft{random: rand.New(rand.NewPCG(1, 1)), space: surveyed(t, `
+name: store
+cluster: {system: plain-memory, nodes: 3, options: {defects: [leader-only, `+c.defect+`]}}
+workload: {mix: {read: 1, write: 1}, name: register, clients: 3, rate: 10/s, timeout: 1s, watchers: false}
+`)}
+		d.lessons.leader = leadership{Leads: true, Failover: c.failover}
+		if err := d.settle(1, d.random); err != nil {
+			t.Fatal(err)
+		}
+		w := d.writer(d.kinds)
+		steps := append([]string{"{partition: [n1, rest], for: 2s}", "{wait: 2s}"}, w.newEpisode("n1").rely()...)
+		s, err := d.with("[" + w.inOrder(steps) + "]")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r, _ := runInMemory(t, s); r.Verdict != c.want ||
+			slices.Contains(r.Found(), checker.Unavailable) != (c.want == checker.Invalid) {
+			t.Errorf("%+v is %v with %v: %q\n%v", c, r.Verdict, r.Found(), r.Why, s.Nemesis)
+		}
+	}
+}
