@@ -177,6 +177,10 @@ func (s *Step) fault(f strictyaml.Field, known []string, d *strictyaml.Document)
 		d.Place(s.Fault, f.Value)
 		return
 	}
+	if slices.Contains([]string{"optional", "hit", "files"}, f.Key.Value) {
+		d.Fail(f.Key, "write until: {before: fsync, "+f.Key.Value+": ...}", "%s belongs inside until", f.Key.Value)
+		return
+	}
 	d.Unknown(f.Key, "fault", append(known, KindNames()...))
 }
 

@@ -2,7 +2,7 @@ package run
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"sync"
 	"time"
 
@@ -31,7 +31,11 @@ func (r *run) restore(ctx context.Context) {
 	var nodes sync.WaitGroup // in parallel: a node that does not answer must not delay the others
 	for _, node := range r.watch.Present() {
 		nodes.Go(func() {
-			if err := r.restoreNode(healing, waiting, node); err != nil && ctx.Err() == nil {
+			switch err := r.restoreNode(healing, waiting, node); {
+			case err == nil || ctx.Err() != nil:
+			case errors.Is(err, errExitedAgain):
+				r.reportLeftOn(node, "stays down: "+err.Error())
+			default:
 				r.reportLeftOn(node, "is in doubt, because not every fault could be undone: "+err.Error())
 			}
 		})
@@ -43,6 +47,8 @@ func (r *run) reportLeftOn(node, what string) {
 	r.incident(cluster.Incident{Node: node, Kind: leftOn, What: what})
 }
 
+var errExitedAgain = errors.New("it was started again, and exited again")
+
 // restoreNode makes a node run, and undoes what was set inside it. Meanwhile an armed failpoint may
 // end the node. It is started only once: if it stops again, that is an error. When waiting ends, it
 // does not try again.
@@ -53,7 +59,7 @@ func (r *run) restoreNode(ctx, waiting context.Context, node string) error {
 		switch {
 		case err != nil:
 		case was == cluster.Stopped && started:
-			return fmt.Errorf("it was started again, and exited again")
+			return errExitedAgain
 		default:
 			started = started || was == cluster.Stopped
 			err = r.startOrResume(ctx, node, was)

@@ -114,7 +114,11 @@ func showCauses(h *history.History, a checker.Anomaly) string {
 	if more := len(causes) - mostCauses; more > 0 {
 		parts = append(parts, checker.ShowCount(more, "more fault")+" struck")
 	}
-	return " Earlier: " + strings.Join(parts, "; ") + "."
+	when := "Earlier"
+	if all[len(all)-1].at > focus.CallTime { // the message has named the time of the call
+		when = "Before its answer at " + checker.ShowTime(to)
+	}
+	return " " + when + ": " + strings.Join(parts, "; ") + "."
 }
 
 // showCourse describes a fault as far as it had come at a time.

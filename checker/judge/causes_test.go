@@ -40,6 +40,8 @@ func TestShowCauses(t *testing.T) {
 			" Earlier: partition n1 | n2 n3 began at 8.000 s; n1 answered as leader again at about 12.0 s."},
 		"a cut that goes on": {faults: []history.FaultLife{cut(8*s, -1)},
 			want: " Earlier: partition n1 | n2 n3 began at 8.000 s."},
+		"a cut during the read": {faults: []history.FaultLife{cut(21*s, -1)},
+			want: " Before its answer at 22.000 s: partition n1 | n2 n3 began at 21.000 s."},
 		"a node that another fault keeps down": {faults: []history.FaultLife{kill("n1", 11*s, 30*s), kill("n1", 12*s, 13*s)},
 			want: " Earlier: n1 was killed at 11.000 s; n1 was killed at 12.000 s."},
 		"the node that answered comes first": {
@@ -50,7 +52,7 @@ func TestShowCauses(t *testing.T) {
 	} {
 		h := &history.History{Faults: c.faults, Roles: append(start, c.roles...), Operations: []history.Operation{
 			{Call: 0, F: history.Write}, {Call: 2, F: history.Write, CallTime: 10 * s},
-			{Call: 4, F: history.Read, Node: "n1", CallTime: 20 * s},
+			{Call: 4, F: history.Read, Node: "n1", CallTime: 20 * s, ReturnTime: 22 * s},
 		}}
 		if got := showCauses(h, checker.Anomaly{Ops: []int64{0, 2, 4}, Focus: 4}); got != c.want {
 			t.Errorf("%s:\ngot  %q\nwant %q", name, got, c.want)

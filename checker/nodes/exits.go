@@ -48,7 +48,7 @@ func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
 		"signal came from outside."
 	if len(h.Exits) == 0 {
 		proof = "it was ready when the run began, and served no client after its restart. All faults were over, and " +
-			"it had twice the time that a node may take to start."
+			"it had twice the time that a node may take to start. That counts as a crash, even if its process runs."
 	}
 	return checker.Check{Name: c.Name(), Verdict: checker.Invalid, Message: "A node crashed.",
 		Anomalies: []checker.Anomaly{{

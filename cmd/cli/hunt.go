@@ -130,6 +130,7 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 
 // huntSummary returns what a hunt has found, with the smallest scenarios.
 func huntSummary(s *hunt.State, dir string) string {
+	const longestShown = 50 // lines of a scenario; more would push the other findings off the screen
 	var b strings.Builder
 	for _, f := range s.Ranked() {
 		fmt.Fprintf(&b, "\n%s\n", f.Name)
@@ -139,7 +140,7 @@ func huntSummary(s *hunt.State, dir string) string {
 		file := filepath.Join(dir, f.Name+".yaml")
 		if text, err := os.ReadFile(file); err == nil {
 			fmt.Fprintf(&b, "  schism run %s\n", checker.ShowPath(file))
-			if len(s.Suspects(f)) == 0 {
+			if len(s.Suspects(f)) == 0 && strings.Count(string(text), "\n") <= longestShown {
 				b.WriteString("\n" + indent(string(text)))
 			}
 		}

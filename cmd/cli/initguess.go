@@ -140,8 +140,11 @@ func (g *commandGuess) members() (found bool) {
 		return false
 	}
 	own := slices.ContainsFunc(g.Arguments, func(a guessedArgument) bool { return strings.Contains(a.Text, ".Addr") })
-	// A node with no address of its own finds it in the list.
-	g.Peer = g.Peer || !own && f.says(`\b(raft|peers?)\b`)
+	onlyClients := slices.ContainsFunc(g.flags, func(f helpFlag) bool {
+		return f.is(ofAddress) && f.says(`\bclients?\b`) && !f.says(`\b(raft|peers?|nodes)\b`)
+	})
+	// A node with no address for other nodes finds it in the list.
+	g.Peer = g.Peer || (!own || onlyClients) && f.says(`\b(raft|peers?)\b`)
 	format := scheme(f) + "{" + g.peerPort() + "}"
 	if m := named().FindStringSubmatch(f.value + " " + f.about); m != nil {
 		format = g.id + m[1] + m[2] + format

@@ -48,6 +48,9 @@ func TestGuessCommand(t *testing.T) {
   -port int
     	key-value server port (default 9121)
 `, `-id {{.Number}} -port {{.Port "client"}} -cluster {{list .Nodes "http://{peer}"}}`},
+		"the only address is for clients": {"  -listen string\n    \taddress for clients\n" +
+			"  -peers string\n    \traft addresses of all nodes\n",
+			`-listen {{.Addr "client"}} -peers {{list .Nodes "{peer}"}}`},
 		"argparse, one port": {`options:
   -h, --help            show this help message and exit
   -i ID, --id ID        index of this node

@@ -17,7 +17,7 @@ var headlines = map[checker.Verdict]string{
 	checker.Valid:   "✓ No violation found",
 	checker.Invalid: "✕ A promise was broken",
 	checker.Unknown: "? Undecided",
-	checker.Vacuous: "– Nothing was really tested",
+	checker.Vacuous: "– The run did not test all that it should",
 }
 
 // summary describes the result of a run.

@@ -153,7 +153,9 @@ func (s *session) try(ctx context.Context, n cluster.Node, timeout, pause time.D
 		switch spoilt = err != nil; {
 		case err == nil:
 			result.right++
-		case a.Error != history.NotSent+noCreate:
+		case a.Error == history.NotSent+noCreate && s.Mix[history.Write] > 0:
+			fmt.Fprintln(&out, "  that is allowed: writes create the keys")
+		default:
 			fmt.Fprintf(&out, "  ✗ %v\n", err)
 			result.Wrong, result.last = result.Wrong+1, inWords(t.Op, a)
 			result.unsure = result.unsure || !history.Served(a.Kind, a.Error)
