@@ -21,11 +21,11 @@ var shapes = []struct {
 	percent int
 	write   shape
 }{
-	{19, (*episode).overstay},
+	{17, (*episode).overstay},
 	{9, (*episode).succession},
 	{7, (*episode).longerLog},
 	{5, (*episode).rival},
-	{14, (*episode).comeback},
+	{16, (*episode).comeback},
 	{4, (*episode).lateHeir},
 	{10, (*episode).blackout},
 	{5, (*episode).slowSuccessor},
@@ -84,35 +84,41 @@ func (w *writer) can(names ...string) bool {
 }
 
 // overstay replaces a leader that is slow to notice: its clock is behind, or its news are old. It
-// may serve reads while the next leader writes.
+// may serve reads while the next leader writes. Each way is short and nearly sure to show its bug,
+// so the episode tries all of them.
 func (e *episode) overstay() string {
-	var strains []nemesis.Kind
-	if e.can("delay") {
-		strains = append(strains, form("delay", fmt.Sprintf("{by: %v, links: rest->$nodes}", e.time(nearly))))
-	}
-	if e.can("clock") && e.drift >= leastDrift {
-		slow := form("clock", fmt.Sprintf("{at: $nodes, rate: %v}", 1-math.Floor(100*e.drift)/100))
-		strains = append(strains, slow, slow)
-	}
-	if e.has("wall-clock") {
-		back := form("wall-clock", "{at: $nodes, back: 20s}")
-		strains = append(strains, back, back, back) // few runs have it
-	}
-	if !e.elects || len(strains) == 0 || !e.can("partition", "one-way") {
+	if !e.elects || !e.can("partition", "one-way") {
 		return ""
 	}
-	e.victims = nemesis.Leader
-	strain, cut := pick(e.random, strains), "partition"
-	if strain.Name == "delay" {
-		if cut = "one-way"; e.can("transfer") && e.chance(50) {
-			e.mild = true
-			return during(e.fault(form("delay", "{by: $time, links: rest->$nodes}"), same),
-				"{"+e.fault(form("transfer", "$nodes"), nemesis.OneFollower)+"}")
-		}
+	var ways []string
+	depose := func(strain nemesis.Kind, cut string) {
+		e := e.newEpisode(nemesis.Leader)
+		ways = append(ways, e.sparingClients(during(e.fault(strain, same),
+			during(e.fault(form(cut, isolations[cut]), same), e.untilReplaced(), e.wait(unnoticed)))))
 	}
-	outer := e.fault(strain, same)
-	return e.sparingClients(
-		during(outer, during(e.fault(form(cut, isolations[cut]), same), e.untilReplaced(), e.wait(unnoticed))))
+	if e.can("clock") && e.drift >= leastDrift {
+		depose(form("clock", fmt.Sprintf("{at: $nodes, rate: %v}", 1-math.Floor(100*e.drift)/100)), "partition")
+	}
+	if e.has("wall-clock") {
+		depose(form("wall-clock", "{at: $nodes, back: 20s}"), "partition")
+	}
+	if e.can("delay") {
+		depose(form("delay", fmt.Sprintf("{by: %v, links: rest->$nodes}", e.time(nearly))), "one-way")
+	}
+	if e.can("delay", "transfer") {
+		e.mild = true
+		ways = append(ways, during(e.fault(form("delay", "{by: $time, links: rest->$nodes}"), nemesis.Leader),
+			"{"+e.fault(form("transfer", "$nodes"), nemesis.OneFollower)+"}"))
+	}
+	return e.apart(ways)
+}
+
+// apart joins steps, and lets the system recover between them.
+func (w *writer) apart(steps []string) string {
+	for i := range len(steps) - 1 {
+		steps[i] += ", " + w.recovery(1)
+	}
+	return strings.Join(steps, ", ")
 }
 
 // sparingClients lowers the load, so that some clients are still free when the next leader is
@@ -348,7 +354,7 @@ func (e *episode) twoSides() string {
 		split := e.fault(form("partition", fmt.Sprintf("[[leader, random(%d)], rest]", others)), same)
 		steps = append(steps, during(split, e.wait(2*failover)))
 	}
-	return strings.Join(steps, ", "+e.recovery(1)+", ")
+	return e.apart(steps)
 }
 
 // slowSuccessor replaces the leader while fsyncs are slow. The next one then leads for a while
