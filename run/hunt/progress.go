@@ -61,7 +61,8 @@ func (h *hunt) sayFixed() {
 			"up to 60", checker.ShowCount(s.Workload.Clients, "client"))
 	}
 	const nodes = "cluster.nodes"
-	if _, five := h.parse(0, nodes+"=5"); err == nil && five == nil && !h.chooses(nodes) && len(s.Nodes()) == fewestNodes {
+	_, noFive := h.parse(0, nodes+"=5")
+	if err == nil && noFive == nil && !h.chooses(nodes) && len(s.Nodes()) == fewestNodes {
 		h.o.Say("some bugs need five nodes; without %s, the hunt tries three and five", nodes)
 	}
 }
