@@ -13,8 +13,9 @@ client:
   write: {http: "PUT /{{.Key}}", body: "{{.Value}}", ok: 200}
   fail: /Not current leader/
 variants:
-  old-snapshot: # control: --set nemesis.0.sequence.1.meanwhile.0.wait=10ms
-    workload: {clients: 12, rate: 400/s, write-once: 10%, duration: 5m, stop: after-faults}
+  # Control: --set nemesis.0.sequence.1.meanwhile.0.wait=10ms
+  old-snapshot:
+    workload: {clients: 30, rate: 400/s, write-once: 10%, duration: 5m, stop: after-faults}
     nemesis:
       - sequence:
           - {until: written, within: 30s}
@@ -32,7 +33,8 @@ variants:
                       - {end: frozen}
                       - {wait: 500ms} # n1 sends it, and n2 installs it
                       - {kill: n3, for: 3s} # n2 leads
-  half-entry: # control: --set nemesis.0.sequence.2.until.hit=2
+  # Control: --set 'nemesis.0.sequence.3={load: 0/s, meanwhile: [{wait: 1s}, {restart: all}]}'
+  half-entry:
     workload: {clients: 12, rate: 30/s, write-once: 50%, duration: 5m, stop: after-faults}
     nemesis:
       - times: 6
