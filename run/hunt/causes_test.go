@@ -146,6 +146,40 @@ func TestCause_OtherWorkload(t *testing.T) {
 	}
 }
 
+// The first run of a finding has met two bugs. The second one does not wait for its examination.
+func TestCause_SecondBugOfARun(t *testing.T) {
+	both := func(s *scenario.Scenario, kind, _ string) string {
+		if kind == "kill" && slices.Contains(faults(s), "pause") {
+			return "dirty-read"
+		}
+		return ""
+	}
+	h := seenIn(t, buggy(on("crashed-node", "kill"), both, on("dirty-read", "pause")),
+		"{kill: n1, meanwhile: [{pause: n2, for: 1s}]}", "{pause: one, for: 1s}", "{kill: one, for: 1s}")
+	want := []string{"crashed-node-1[crashed-node dirty-read] []", "dirty-read-1[dirty-read] []"}
+	if got := described(h.state); !slices.Equal(got, want) || !slices.Equal(h.state.Findings[0].Runs, []int{1, 3}) {
+		t.Errorf("the findings are %q, want %q; the first has the runs %v", got, want, h.state.Findings[0].Runs)
+	}
+}
+
+func TestSuspects(t *testing.T) {
+	known := func(name string, needs ...string) *Finding {
+		return &Finding{Name: name, Stage: counting, Needs: needs, Runs: []int{1}}
+	}
+	power := effects("power-loss")
+	s := &State{Seen: map[int]*sighting{1: {Has: append(effects("torn-power-loss"), "load")}}, Findings: []*Finding{
+		known("always"), known("kill", "kill"), known("power", power...), known("also-always"),
+		known("snapshots", append(effects("power-loss"), "cluster.options.snapshot-entries")...),
+		known("retry", "kill", "workload.retry"), {Name: "open", Runs: []int{1}},
+	}}
+	want := map[string]string{"snapshots": "power", "open": "power"}
+	for _, f := range s.Findings {
+		if got := strings.Join(s.Suspects(f), " "); got != want[f.Name] {
+			t.Errorf("%s may have the same cause as %q, want %q", f.Name, got, want[f.Name])
+		}
+	}
+}
+
 func TestRanked(t *testing.T) {
 	echo, other := &Finding{Runs: []int{1}}, &Finding{Runs: []int{1, 2}}
 	known := &Finding{Name: "lost-write-1", Stage: counting, Needs: []string{"kill"}, Runs: []int{1}}
@@ -279,6 +313,16 @@ func TestNext(t *testing.T) {
 		if h.next() != c.first {
 			t.Errorf("the hunt does not take %s", name)
 		}
+	}
+}
+
+func TestNext_Suspect(t *testing.T) {
+	echo, other := &Finding{Runs: []int{1}}, &Finding{Runs: []int{2}}
+	known := &Finding{Stage: controlling, Examined: true, Needs: []string{"kill"}}
+	h := &hunt{state: &State{Findings: []*Finding{known, echo, other},
+		Seen: map[int]*sighting{1: {Took: time.Second, Has: known.Needs}, 2: {Took: 2 * time.Second}}}}
+	if h.next() != other {
+		t.Error("the hunt takes a finding that a known one may explain before one that must be new")
 	}
 }
 

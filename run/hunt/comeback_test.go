@@ -1,10 +1,13 @@
 package hunt
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 
+	"schism/checker"
 	"schism/scenario"
 )
 
@@ -48,6 +51,30 @@ func TestComeBack_Race(t *testing.T) {
 	}
 	if got := faultsIn(t, h.file(f)); !slices.Equal(got, slices.Repeat([]string{"kill"}, 10)) {
 		t.Errorf("its scenario has %v, want ten kills", got)
+	}
+}
+
+// A race comes back in three of four runs by luck, and then only at one kill in ten. No smaller
+// scenario shows it so often, but that does not mean that it needs the pause.
+func TestComeBack_Luck(t *testing.T) {
+	var runs, kills atomic.Int64
+	system := buggy(func(_ *scenario.Scenario, kind, _ string) string {
+		lucky := []int64{1, 3, 4, 5} // the first is the run of the search
+		if kind == "kill" && (slices.Contains(lucky, runs.Load()) || runs.Load() > 5 && kills.Add(1)%10 == 0) {
+			return "lost-write"
+		}
+		return ""
+	})
+	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+		runs.Add(1)
+		return system(ctx, s, dir, on)
+	}, "{pause: one, meanwhile: [{kill: n1, for: 1s}]}")
+	if err := h.examineAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	f := h.state.Findings[0]
+	if got := faultsIn(t, h.file(f)); slices.Contains(got, "pause") || f.Failed != lastCheck || f.Control == "" {
+		t.Errorf("the finding has the faults %v, and is %+v", got, f)
 	}
 }
 

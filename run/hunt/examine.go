@@ -33,13 +33,16 @@ func (h *hunt) next() *Finding {
 	})
 }
 
-// left estimates how long the remaining repetitions of a finding take, one after the other.
+// left estimates how long repetitions take until a finding is finished as a cause of its own.
 func (s *State) left(f *Finding) time.Duration {
 	scenarios := []int{shrinkingFaults: 12, shrinkingSettings: 9, counting: 4, controlling: 2}[f.Stage]
 	// What few runs have shown often needs all attempts to come back.
 	share := cmp.Or(f.Share, min(1, float64(len(f.Runs))/4))
 	if f.Stage == counting && f.stuck() {
 		return stuckCheck * turn
+	}
+	if f.Stage == shrinkingFaults && len(s.Suspects(f)) > 0 { // it seldom ends with a new cause
+		scenarios *= 3
 	}
 	return s.took(f) * time.Duration(scenarios*tries(share))
 }

@@ -60,12 +60,19 @@ func subset(part, all []string) bool {
 // cause returns the finding that explains an anomaly, and that the hunt knows best; or nil.
 func (s *State) cause(anomaly string, in *sighting) (best *Finding) {
 	for _, f := range s.Findings {
-		explains := f.explains(anomaly, in.Messages[anomaly], in.Has) || s.resembles(f, anomaly, in)
-		if explains && (best == nil || f.Stage > best.Stage) {
+		explains := f.explains(anomaly, in.Messages[anomaly], in.Has) && f.mayClaim(anomaly, in)
+		if (explains || s.resembles(f, anomaly, in)) && (best == nil || f.Stage > best.Stage) {
 			best = f
 		}
 	}
 	return best
+}
+
+// mayClaim keeps a finding with unknown needs from the runs that lack its own anomaly. Its first run
+// may have met two bugs, and all later runs with the second one would wait for its examination.
+func (f *Finding) mayClaim(anomaly string, in *sighting) bool {
+	own := func(name string) bool { return symptom(name) == symptom(f.Anomalies[0]) }
+	return f.Stage > shrinkingFaults || own(anomaly) || slices.ContainsFunc(in.Anomalies, own)
 }
 
 // resembles reports whether a run shows in another workload what a finding with unknown needs
@@ -76,16 +83,37 @@ func (s *State) resembles(f *Finding, anomaly string, in *sighting) bool {
 		first != nil && subset(ofFaults(essential(first.Has)), in.Has)
 }
 
-// Suspects names the findings of which this one may be only another symptom: its own needs are
-// unknown, and each of its runs has theirs.
+// Suspects names the findings of which this one may be only another symptom. While its own needs
+// are unknown, each of its runs has theirs. Afterwards, they came first and need the same faults.
 func (s *State) Suspects(f *Finding) (names []string) {
-	for _, known := range s.Findings {
+	var suspects []*Finding
+	for i, known := range s.Findings {
 		lacks := func(n int) bool { return s.Seen[n] == nil || !subset(known.Needs, s.Seen[n].Has) }
-		if f.Stage == shrinkingFaults && known.Stage > shrinkingFaults && !slices.ContainsFunc(f.Runs, lacks) {
-			names = append(names, known.Name)
+		switch {
+		case known.Stage == shrinkingFaults:
+		case f.Stage == shrinkingFaults && !slices.ContainsFunc(f.Runs, lacks),
+			f.Stage > shrinkingFaults && i < slices.Index(s.Findings, f) && sameNeeds(known, f):
+			suspects = append(suspects, known)
+		}
+	}
+	for _, one := range suspects { // a power loss says more than the kill that it includes
+		closer := func(other *Finding) bool { return subset(one.Needs, other.Needs) && !subset(other.Needs, one.Needs) }
+		if !slices.ContainsFunc(suspects, closer) {
+			names = append(names, one.Name)
 		}
 	}
 	return names
+}
+
+// sameNeeds reports whether two findings need the same faults and features, and at least one.
+func sameNeeds(a, b *Finding) bool {
+	ours, theirs := withoutOptions(a.Needs), withoutOptions(b.Needs)
+	return len(ours) > 0 && subset(ours, theirs) && subset(theirs, ours)
+}
+
+// withoutOptions returns the traits that are no settings of the cluster.
+func withoutOptions(traits []string) []string {
+	return slices.DeleteFunc(slices.Clone(traits), func(trait string) bool { return within(trait, "cluster") })
 }
 
 // sameCause returns another finding that explains the smallest scenario of this one, or nil. Any

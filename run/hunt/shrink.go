@@ -119,6 +119,9 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 			return h.attempt(ctx, f, c)
 		}
 	}
+	if f.Stage == shrinkingFaults && f.Share < 1 && !f.Rechecked {
+		return h.recheck(ctx, f, now)
+	}
 	h.update(func() {
 		has := essential(h.traits(now))
 		if known := h.state.sameCause(f, has); known != nil {
@@ -126,7 +129,7 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 			return
 		}
 		if f.Needs = has; f.Stage == shrinkingFaults {
-			f.Needs = slices.DeleteFunc(has, func(trait string) bool { return within(trait, "cluster") })
+			f.Needs = withoutOptions(has)
 		}
 		f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
 		h.absorb(f)
@@ -151,20 +154,46 @@ func (s *State) took(f *Finding) time.Duration {
 	return f.Took
 }
 
-// attempt adopts a change if the anomaly still comes back about as often. A single run is not
-// enough: the anomaly would become rarer with each lucky step.
+// attempt adopts a change if the anomaly still comes back about as often.
 func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
-	times := tries(f.Share)
-	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
-	h.locked(func() { h.ends.limit = h.state.patience(f) })
-	next, t, err := h.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times) })
+	next, t, err := h.asOften(ctx, f, c)
 	if err != nil {
 		return err
 	}
-	if t.found < enough {
+	if next == nil {
 		h.update(func() { f.Rejected = append(f.Rejected, c.Attempt) })
 		return nil
 	}
 	h.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, atOnce))
 	return h.adopt(f, next, t, func() { f.narrow(c.Attempt) })
+}
+
+// recheck is the control of the rejected changes: the scenario without a change must pass the test
+// that they have failed. If it came back only by luck, it would seem to need all that it has, and
+// would claim the runs of other causes. It then starts again.
+func (h *hunt) recheck(ctx context.Context, f *Finding, now *small) error {
+	same, _, err := h.asOften(ctx, f, change{now.s, Attempt{What: "whether it still comes back"}})
+	if err != nil {
+		return err
+	}
+	h.update(func() {
+		if f.Rechecked = true; same == nil {
+			h.o.Say("%s is rarer than it seemed; the hunt looks for a better scenario", f.Name)
+			f.Share, f.Rejected = 0, nil
+		}
+	})
+	return nil
+}
+
+// asOften returns the scenario after a change, or nil unless it shows the anomaly about as often as
+// the first one. A single run is not enough: the anomaly would become rarer with each lucky step.
+func (h *hunt) asOften(ctx context.Context, f *Finding, c change) (*small, tally, error) {
+	times := tries(f.Share)
+	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
+	h.locked(func() { h.ends.limit = h.state.patience(f) })
+	next, t, err := h.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times) })
+	if t.found < enough {
+		next = nil
+	}
+	return next, t, err
 }

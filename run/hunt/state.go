@@ -62,6 +62,8 @@ type Finding struct {
 	Share float64 `json:"share,omitempty"`
 	// Stage is how many stages of its examination are over.
 	Stage int `json:"stage,omitempty"`
+	// Rechecked is true if the hunt has tested that share a second time.
+	Rechecked bool `json:"rechecked,omitempty"`
 	// Unshrunk is true if it has its first scenario again, because the smallest one never failed.
 	Unshrunk bool `json:"unshrunk,omitempty"`
 	// Spent is how long its examination has taken so far.
