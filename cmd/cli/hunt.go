@@ -16,6 +16,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/lazy"
 	"schism/run"
 	"schism/run/hunt"
 	"schism/scenario"
@@ -128,11 +129,13 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// huntSummary returns what a hunt has found, with the smallest scenarios.
+var leadingComment = lazy.Regexp(`^(#.*\n)*`)
+
+// huntSummary returns what a hunt has found, with the best scenario and all that have a control.
 func huntSummary(s *hunt.State, dir string) string {
 	const longestShown = 50 // lines of a scenario; more would push the other findings off the screen
 	var b strings.Builder
-	for _, f := range s.Ranked() {
+	for i, f := range s.Ranked() {
 		fmt.Fprintf(&b, "\n%s\n", f.Name)
 		for _, text := range append(f.Messages(), s.Status(f)) {
 			b.WriteString(wrap(history.Plain(text), "  "))
@@ -140,8 +143,9 @@ func huntSummary(s *hunt.State, dir string) string {
 		file := filepath.Join(dir, f.Name+".yaml")
 		if text, err := os.ReadFile(file); err == nil {
 			fmt.Fprintf(&b, "  schism run %s\n", checker.ShowPath(file))
-			if len(s.Suspects(f)) == 0 && strings.Count(string(text), "\n") <= longestShown {
-				b.WriteString("\n" + indent(string(text)))
+			steps := leadingComment().ReplaceAllString(string(text), "") // it repeats the lines above
+			if (i == 0 || f.Control != "") && strings.Count(steps, "\n") <= longestShown {
+				b.WriteString("\n" + indent(steps))
 			}
 		}
 	}
