@@ -16,8 +16,9 @@ import (
 // dozen runs and still depends on luck, and a control takes thirty.
 
 // comeBack looks for a scenario in which the anomaly of a finding comes back often. It tries the
-// last episode, whose runs are short, and the whole scenario. Then it tries both in several rounds:
-// a race needs many attempts, and a round costs less than a new cluster.
+// last episode, whose runs are short, and the whole scenario. It also tries both in several rounds:
+// a race needs many attempts, and a round costs less than a new cluster. Rounds of the last episode
+// come before the whole scenario if that episode has shown the anomaly, or if they are shorter.
 func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
 	candidates := append(slices.Collect(apply(now, onlyLast)), change{now.s, Attempt{What: "whether it comes back"}})
 	var best *small
@@ -31,7 +32,13 @@ func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
 		} else if t.found >= most.found { // a later one has more chances
 			best, most = s, t
 		}
-		candidates = slices.AppendSeq(candidates, apply(s, inRounds(t)))
+		for rounds := range apply(s, inRounds(t)) {
+			if t.found > 0 || rounds.s.Shortest() < now.s.Shortest() {
+				candidates = slices.Insert(candidates, i+1, rounds)
+			} else {
+				candidates = append(candidates, rounds)
+			}
+		}
 	}
 	untried := false
 	h.locked(func() { untried = slices.ContainsFunc(f.Runs[1:], func(n int) bool { return !h.fixed(n) }) })

@@ -54,6 +54,23 @@ func TestComeBack_Race(t *testing.T) {
 	}
 }
 
+// The hunt does not repeat a long scenario if rounds of its last episode are enough.
+func TestComeBack_LastEpisode(t *testing.T) {
+	var kills, pauses atomic.Int64
+	h := seenIn(t, buggy(func(_ *scenario.Scenario, kind, _ string) string {
+		if kind == "pause" {
+			pauses.Add(1)
+		} else if kills.Add(1)%10 == 1 {
+			return "lost-write"
+		}
+		return ""
+	}), "{pause: one, for: 1m}, {kill: n1, for: 1s}")
+	f := h.state.Findings[0]
+	if err := h.examine(t.Context(), f); err != nil || f.Share != 1 || pauses.Load() != 1 {
+		t.Errorf("after %d pauses, it comes back in a share of %v; error: %v", pauses.Load(), f.Share, err)
+	}
+}
+
 // A race comes back in three of four runs by luck, and then only at one kill in ten. No smaller
 // scenario shows it so often, but that does not mean that it needs the pause.
 func TestComeBack_Luck(t *testing.T) {
