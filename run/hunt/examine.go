@@ -188,8 +188,11 @@ func (h *hunt) writeFirst(f *Finding) {
 // write writes the scenario of a finding.
 func (h *hunt) write(f *Finding, s *small) error {
 	often := fmt.Sprintf("Run %d of a hunt found it. The hunt has not counted how often this file does.", f.Runs[0])
-	if f.Of > 0 {
-		often = fmt.Sprintf("%d of %s of this file found %s.", f.Failed, checker.ShowCount(f.Of, "run"), f.Anomalies[0])
+	if counted := f.Anomalies[0]; f.Of > 0 {
+		if len(crashReasons(f.Message)) > 0 {
+			counted += " with this error"
+		}
+		often = fmt.Sprintf("%d of %s of this file found %s.", f.Failed, checker.ShowCount(f.Of, "run"), counted)
 	}
 	return replace(h.file(f), append([]byte(comment(f.Message)+comment(often)), s.text...))
 }
