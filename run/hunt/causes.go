@@ -264,18 +264,22 @@ func (h *hunt) reassign() {
 // simplify lets a finding start from the simplest of its runs. That saves most of the shrinking,
 // and such a run is less likely to have a second cause.
 func (h *hunt) simplify(f *Finding) {
-	seen, first := h.state.Seen, f.Runs[0]
-	best := first
+	if first, best := f.Runs[0], h.simplest(f); best != first {
+		h.state.Seen[first].Fixed, f.Anomalies, f.Others = false, f.Anomalies[:1:1], nil
+		h.startFrom(f, best)
+	}
+}
+
+// simplest returns the first run of a finding, or a simpler one from which it has not started yet.
+func (h *hunt) simplest(f *Finding) int {
+	seen, best := h.state.Seen, f.Runs[0]
 	for _, n := range f.Runs {
 		if s := seen[n]; s != nil && !s.Fixed && slices.Contains(s.Anomalies, f.Anomalies[0]) &&
 			slices.Compare(s.size(), seen[best].size()) < 0 && exists(h.runDir(n)) {
 			best = n
 		}
 	}
-	if best != first {
-		seen[first].Fixed, f.Anomalies, f.Others = false, f.Anomalies[:1:1], nil
-		h.startFrom(f, best)
-	}
+	return best
 }
 
 // absorb merges the findings that are still being examined, if a known one explains them as they

@@ -24,11 +24,18 @@ func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
 	var best *small
 	var most tally
 	for i := 0; i < len(candidates); i++ {
-		s, t, err := h.sample(ctx, f, candidates[i], mostly)
+		s, t, err := h.sample(ctx, f, candidates[i], func(t tally) int {
+			if h.outdone(f) {
+				return 0
+			}
+			return mostly(t)
+		})
 		if err != nil {
 			return err
 		} else if t.found >= confirm {
 			return h.cameBack(f, s, t)
+		} else if h.outdone(f) { // the finding starts again from that run
+			return nil
 		} else if t.found >= most.found { // a later one has more chances
 			best, most = s, t
 		}
@@ -52,6 +59,14 @@ func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
 		return err
 	}
 	return h.cameBack(f, s, t)
+}
+
+// outdone reports whether the search has meanwhile shown a finding in a simpler and much shorter run.
+func (h *hunt) outdone(f *Finding) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	first, best := f.Runs[0], h.simplest(f)
+	return best != first && 2*h.state.Seen[best].Took < h.state.Seen[first].Took
 }
 
 // mostly asks for runs until it is clear whether most of them find the anomaly.

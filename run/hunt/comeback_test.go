@@ -6,8 +6,11 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"schism/checker"
+	"schism/internal/wait"
 	"schism/scenario"
 )
 
@@ -69,6 +72,35 @@ func TestComeBack_LastEpisode(t *testing.T) {
 	if err := h.examine(t.Context(), f); err != nil || f.Share != 1 || pauses.Load() != 1 {
 		t.Errorf("after %d pauses, it comes back in a share of %v; error: %v", pauses.Load(), f.Share, err)
 	}
+}
+
+// While the hunt repeats a long run, the search shows the same anomaly in a short one.
+func TestComeBack_ShorterRun(t *testing.T) {
+	const kill = "{kill: one, for: 1s}"
+	system := buggy(on("lost-write", "kill"))
+	synctest.Test(t, func(t *testing.T) {
+		h := seenIn(t, system, "{pause: one, meanwhile: ["+kill+"]}", kill)
+		f, short := h.state.Findings[0], h.state.Seen[2]
+		f.Runs, h.state.Seen[1].Took, short.Took = f.Runs[:1], time.Hour, time.Second
+		delete(h.state.Seen, 2)
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+			if slices.Contains(faults(s), "pause") && !wait.For(ctx, time.Hour) {
+				return nil, ctx.Err()
+			}
+			return system(ctx, s, dir, on)
+		}
+		time.AfterFunc(time.Minute, func() {
+			h.update(func() {
+				h.state.saw(2, short)
+				h.assign(2)
+			})
+			h.jobs.change(func() {}) // the job of that run is free
+		})
+		began := time.Now()
+		if err := h.examineAll(t.Context()); err != nil || f.Control == "" || time.Since(began) != time.Minute {
+			t.Errorf("after %v, the finding is %+v; error: %v", time.Since(began), f, err)
+		}
+	})
 }
 
 // A race comes back in three of four runs by luck, and then only at one kill in ten. No smaller
