@@ -165,6 +165,36 @@ func TestClient_OldDescription(t *testing.T) {
 	}
 }
 
+// A read gets all messages of its key in order, wherever its parts end, and asks for no others.
+func TestClient_LongStream(t *testing.T) {
+	const messages = 2000
+	s := newServer(t)
+	s.setup(t)
+	c := s.dial()
+	defer c.Close()
+	want := make(map[string][]int64)
+	for i := range int64(messages) {
+		op := workload.Op{F: history.Append, Key: "x", Model: history.ModelSet, Value: history.Int(i)}
+		if i%100 == 50 {
+			op.Key = "y"
+		}
+		if a := do(t, c, op, enough); a.Kind != history.OK {
+			t.Fatalf("append %d: %+v", i, a)
+		}
+		want[op.Key] = append(want[op.Key], i)
+	}
+	for key, values := range want {
+		before := c.conn.Stats().OutMsgs
+		a := do(t, c, workload.Op{F: history.Read, Key: key, Model: history.ModelSet}, enough)
+		if string(a.Value) != string(history.Encode(values)) {
+			t.Errorf("the read of %s: %s %s %s", key, a.Kind, a.Error, a.Value)
+		}
+		if sent := int(c.conn.Stats().OutMsgs - before); sent > len(values)+parallelReads+2 {
+			t.Errorf("%d requests for the %d messages of %s", sent, len(values), key)
+		}
+	}
+}
+
 func TestClient_Operations(t *testing.T) {
 	s := newServer(t)
 	s.setup(t)
@@ -358,6 +388,8 @@ func TestClient_StreamNotFound(t *testing.T) {
 			return notFound
 		case request == "INFO.schism":
 			return `{"config": {"name": "schism"}, "state": {"messages": 2, "first_seq": 1, "last_seq": 2}}`
+		case request == "MSG.GET.schism" && strings.Contains(body, `"seq":2`):
+			return `{"message": {"subject": "schism.x", "seq": 2, "data": "MQ==", "time": "2026-01-01T00:00:00Z"}}`
 		case request == "MSG.GET.schism":
 			return `{"message": {"subject": "schism.x", "seq": 1, "data": "MQ==", "time": "2026-01-01T00:00:00Z"}}`
 		}

@@ -114,8 +114,11 @@ func (c *client) find(ctx context.Context) (jetstream.Stream, error) {
 	return s, err
 }
 
-// parallelReads limits how many messages a client requests at the same time.
-const parallelReads = 64
+// A client reads a key in parts, side by side. Each part costs a request, even if it is empty.
+const (
+	parallelReads = 64
+	leastPart     = 16 // sequences
+)
 
 // all reads all messages of a key in their order. The leader of the stream says where the key ends
 // and answers for each message. A consumer would be something that can break by itself.
@@ -132,29 +135,43 @@ func (c *client) all(ctx context.Context, key string) (history.Value, error) {
 	} else if !errors.Is(err, jetstream.ErrMsgNotFound) {
 		return nil, err
 	}
-	values := make([]history.Value, max(end+1, first)-first)
+	size := (max(end, first)-first)/parallelReads + leastPart
+	parts := make([][]history.Value, (max(end+1, first)-first+size-1)/size)
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(parallelReads)
-	for i := range values {
-		group.Go(func() error {
-			m, err := s.GetMsg(ctx, first+uint64(i))
-			if errors.Is(err, jetstream.ErrMsgNotFound) || err == nil && m.Subject != subject(key) {
-				return nil
-			}
-			if err == nil {
-				values[i], err = valueOf(m)
-			}
+	for i := range parts {
+		group.Go(func() (err error) {
+			from := first + uint64(i)*size
+			parts[i], err = between(ctx, s, key, from, min(from+size-1, end))
 			return err
 		})
 	}
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	values = slices.DeleteFunc(values, func(v history.Value) bool { return v == nil })
+	values := slices.Concat(parts...)
 	if len(values) == 0 {
 		return history.Nil, nil
 	}
 	return history.Encode(values), nil
+}
+
+// between reads the messages of a key from one sequence to another. The server skips those of other
+// keys: with a request for each of them, all reads of a long run would time out.
+func between(ctx context.Context, s jetstream.Stream, key string, from, to uint64) (values []history.Value, err error) {
+	for from <= to {
+		m, err := s.GetMsg(ctx, from, jetstream.WithGetMsgSubject(subject(key)))
+		if errors.Is(err, jetstream.ErrMsgNotFound) || err == nil && m.Sequence > to {
+			break
+		} else if err != nil {
+			return nil, err
+		}
+		value, err := valueOf(m)
+		if err != nil {
+			return nil, err
+		}
+		values, from = append(values, value), m.Sequence+1
+	}
+	return values, nil
 }
 
 func valueOf(m *jetstream.RawStreamMsg) (history.Value, error) {
