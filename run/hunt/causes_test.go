@@ -316,13 +316,23 @@ func TestNext(t *testing.T) {
 	}
 }
 
-func TestNext_Suspect(t *testing.T) {
-	echo, other := &Finding{Runs: []int{1}}, &Finding{Runs: []int{2}}
-	known := &Finding{Stage: controlling, Examined: true, Needs: []string{"kill"}}
-	h := &hunt{state: &State{Findings: []*Finding{known, echo, other},
-		Seen: map[int]*sighting{1: {Took: time.Second, Has: known.Needs}, 2: {Took: 2 * time.Second}}}}
-	if h.next() != other {
-		t.Error("the hunt takes a finding that a known one may explain before one that must be new")
+// New symptoms come first, and of these the ones that the known cause cannot explain.
+func TestNext_NewCauses(t *testing.T) {
+	open := func(anomaly string, run int) *Finding {
+		return &Finding{Name: anomaly, Anomalies: []string{anomaly}, Runs: []int{run}}
+	}
+	known := &Finding{Stage: controlling, Examined: true, Needs: []string{"kill"}, Shows: []string{"stale-read"}}
+	h := &hunt{state: &State{
+		Findings: []*Finding{known, open("G-single", 1), open("lost-write", 2), open("dirty-read", 3)},
+		Seen: map[int]*sighting{
+			1: {Took: time.Second}, 2: {Took: time.Second, Has: known.Needs}, 3: {Took: 2 * time.Second},
+		},
+	}}
+	for _, want := range []string{"dirty-read", "lost-write", "G-single"} {
+		f := h.next()
+		if f.Examined = true; f.Name != want {
+			t.Errorf("the hunt takes %s, want %s", f.Name, want)
+		}
 	}
 }
 

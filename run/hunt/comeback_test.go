@@ -127,6 +127,25 @@ func TestComeBack_Luck(t *testing.T) {
 	}
 }
 
+// A machine that is busy for a while shows the anomaly without a fault. The finding gets its fault back.
+func TestComeBack_BusyMachine(t *testing.T) {
+	var calm atomic.Int64 // runs without faults
+	system := buggy(on("lost-write", "kill"))
+	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+		r, err := system(ctx, s, dir, on)
+		if len(s.Nemesis) == 0 && calm.Add(1) <= confirm {
+			r = &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "lost-write"}}}
+		}
+		return r, err
+	}, "{kill: n1, for: 1s}")
+	if err := h.examineAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if f := h.state.Findings[0]; !slices.Equal(f.Needs, []string{"kill"}) || f.Control != "without faults" {
+		t.Errorf("the finding is %+v", f)
+	}
+}
+
 func TestSimplify(t *testing.T) {
 	const kill = "{kill: one, for: 1s}"
 	h := seenIn(t, buggy(on("lost-write", "kill")), "{pause: one, for: 1s}, "+kill, kill)

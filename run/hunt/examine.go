@@ -20,7 +20,7 @@ import (
 const turn = 5 * time.Minute
 
 // next returns the finding that the hunt can finish soonest, or nil if all are examined. One that
-// has had a whole turn waits for the others.
+// has had a whole turn waits for the others, and so does one with the symptom of a known cause.
 func (h *hunt) next() *Finding {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -29,8 +29,20 @@ func (h *hunt) next() *Finding {
 		return nil
 	}
 	return slices.MinFunc(open, func(a, b *Finding) int {
-		return cmp.Or(cmp.Compare(a.Spent/turn, b.Spent/turn), cmp.Compare(h.state.left(a), h.state.left(b)))
+		return cmp.Or(cmp.Compare(a.Spent/turn, b.Spent/turn), h.state.alike(a)-h.state.alike(b),
+			cmp.Compare(h.state.left(a), h.state.left(b)))
 	})
+}
+
+// alike counts the known causes with the symptom of a finding whose own needs are unknown.
+func (s *State) alike(f *Finding) (n int) {
+	for _, known := range s.Findings {
+		like := func(own string) bool { return symptom(own) == symptom(f.Anomalies[0]) }
+		if f.Stage == shrinkingFaults && known.Stage > shrinkingFaults && slices.ContainsFunc(known.Shows, like) {
+			n++
+		}
+	}
+	return n
 }
 
 // left estimates how long repetitions take until a finding is finished as a cause of its own.

@@ -289,7 +289,7 @@ func TestHunt_Cluster(t *testing.T) {
 			File: "memory.yaml", Text: `
 name: memory
 cluster: {runtime: process, system: memory, nodes: 3, options: {defects: [stale-reads]}}
-workload: {name: register, clients: 3, keys: 1, rate: 12/s, watchers: false, mix: {read: 1, write: 1}}
+workload: {name: register, clients: 3, keys: 1, rate: 40/s, watchers: false, mix: {read: 1, write: 1}}
 `,
 			Without: slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool { return kind == "partition" }),
 			For:     30 * time.Minute, Seed: 1,
@@ -320,7 +320,8 @@ workload: {name: register, clients: 3, keys: 1, rate: 12/s, watchers: false, mix
 		}
 		small, err := scenario.Load(filepath.Join(o.Dir, f.Name+".yaml"))
 		if err != nil || len(small.Nemesis) != 1 || len(faults(small)) != max(1, small.Nemesis[0].Times) {
-			t.Errorf("the smallest scenario must have one fault in each round: %+v, %v", small, err)
+			text, _ := os.ReadFile(filepath.Join(o.Dir, f.Name+".yaml"))
+			t.Errorf("the smallest scenario must have one fault in each round; error: %v\n%s", err, text)
 		}
 		if !exists(history.RunDir(filepath.Join(o.Dir, f.Name)).Report()) {
 			t.Errorf("%s has no report", f.Name)

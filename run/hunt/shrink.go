@@ -119,7 +119,7 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 			return h.attempt(ctx, f, c)
 		}
 	}
-	if f.Stage == shrinkingFaults && f.Share < 1 && !f.Rechecked {
+	if f.Stage == shrinkingFaults && !f.Rechecked {
 		return h.recheck(ctx, f, now)
 	}
 	h.update(func() {
@@ -156,7 +156,7 @@ func (s *State) took(f *Finding) time.Duration {
 
 // attempt adopts a change if the anomaly still comes back about as often.
 func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
-	next, t, err := h.asOften(ctx, f, c)
+	next, t, err := h.asOften(ctx, f, c, 0)
 	if err != nil {
 		return err
 	}
@@ -168,30 +168,33 @@ func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
 	return h.adopt(f, next, t, func() { f.narrow(c.Attempt) })
 }
 
-// recheck is the control of the rejected changes: the scenario without a change must pass the test
-// that they have failed. If it came back only by luck, it would seem to need all that it has, and
-// would claim the runs of other causes. It then starts again.
+// recheck is the control of the rejected changes: the scenario without a change must still show the
+// anomaly often. It may have come so far by luck, or because the machine was busy. It would then
+// seem to need all that it has, and claim the runs of other causes. So it starts again.
 func (h *hunt) recheck(ctx context.Context, f *Finding, now *small) error {
-	same, _, err := h.asOften(ctx, f, change{now.s, Attempt{What: "whether it still comes back"}})
+	spare := tries(f.Share) / 2 // a miss or two must not cost all the work
+	same, _, err := h.asOften(ctx, f, change{now.s, Attempt{What: "whether it still comes back"}}, spare)
 	if err != nil {
 		return err
 	}
 	h.update(func() {
 		if f.Rechecked = true; same == nil {
 			h.o.Say("%s is rarer than it seemed; the hunt looks for a better scenario", f.Name)
-			f.Share, f.Rejected = 0, nil
+			f.Share, f.Failed, f.Of, f.Rejected = 0, 0, 0, nil
+			h.writeFirst(f)
 		}
 	})
 	return nil
 }
 
 // asOften returns the scenario after a change, or nil unless it shows the anomaly about as often as
-// the first one. A single run is not enough: the anomaly would become rarer with each lucky step.
-func (h *hunt) asOften(ctx context.Context, f *Finding, c change) (*small, tally, error) {
+// the first one, with some spare runs. A single run is not enough: the anomaly would become rarer
+// with each lucky step.
+func (h *hunt) asOften(ctx context.Context, f *Finding, c change, spare int) (*small, tally, error) {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
 	h.locked(func() { h.ends.limit = h.state.patience(f) })
-	next, t, err := h.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times) })
+	next, t, err := h.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times+spare) })
 	if t.found < enough {
 		next = nil
 	}
