@@ -4,6 +4,7 @@ package nats
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -165,19 +166,17 @@ func TestClient_OldDescription(t *testing.T) {
 	}
 }
 
-// A read gets all messages of its key in order, wherever its parts end, and asks for no others.
+// A read gets all messages of its key in order, and its cost does not grow with those of other keys.
 func TestClient_LongStream(t *testing.T) {
-	const messages = 2000
+	const messages, keys = 1003, 10
 	s := newServer(t)
 	s.setup(t)
 	c := s.dial()
 	defer c.Close()
 	want := make(map[string][]int64)
 	for i := range int64(messages) {
-		op := workload.Op{F: history.Append, Key: "x", Model: history.ModelSet, Value: history.Int(i)}
-		if i%100 == 50 {
-			op.Key = "y"
-		}
+		key := fmt.Sprint("k", i/3%keys)
+		op := workload.Op{F: history.Append, Key: key, Model: history.ModelSet, Value: history.Int(i)}
 		if a := do(t, c, op, enough); a.Kind != history.OK {
 			t.Fatalf("append %d: %+v", i, a)
 		}
@@ -189,7 +188,7 @@ func TestClient_LongStream(t *testing.T) {
 		if string(a.Value) != string(history.Encode(values)) {
 			t.Errorf("the read of %s: %s %s %s", key, a.Kind, a.Error, a.Value)
 		}
-		if sent := int(c.conn.Stats().OutMsgs - before); sent > len(values)+parallelReads+2 {
+		if sent := int(c.conn.Stats().OutMsgs - before); sent > 3*len(values) {
 			t.Errorf("%d requests for the %d messages of %s", sent, len(values), key)
 		}
 	}

@@ -114,11 +114,8 @@ func (c *client) find(ctx context.Context) (jetstream.Stream, error) {
 	return s, err
 }
 
-// A client reads a key in parts, side by side. Each part costs a request, even if it is empty.
-const (
-	parallelReads = 64
-	leastPart     = 16 // sequences
-)
+// parallelReads limits how many messages a client requests at the same time.
+const parallelReads = 64
 
 // all reads all messages of a key in their order. The leader of the stream says where the key ends
 // and answers for each message. A consumer would be something that can break by itself.
@@ -135,9 +132,12 @@ func (c *client) all(ctx context.Context, key string) (history.Value, error) {
 	} else if !errors.Is(err, jetstream.ErrMsgNotFound) {
 		return nil, err
 	}
-	size := (max(end, first)-first)/parallelReads + leastPart
+	// A part has about one message of the key. Long parts side by side would make the server load all
+	// its blocks at once.
+	size := max(state.NumSubjects, 1)
 	parts := make([][]history.Value, (max(end+1, first)-first+size-1)/size)
 	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelReads)
 	for i := range parts {
 		group.Go(func() (err error) {
 			from := first + uint64(i)*size
