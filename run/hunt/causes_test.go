@@ -100,6 +100,7 @@ func TestExplains(t *testing.T) {
 		{"G1a", "workload.aborts", "dirty-read", "partition", false},
 		{"duplicate-apply", "partition workload.retry", "duplicate-apply", "kill workload.retry", true},
 		{"duplicate-apply", "partition workload.retry", "duplicate-apply", "partition", false},
+		{"duplicate-apply", "cluster.options.reads workload.retry", "duplicate-apply", "workload.retry", true},
 		{"stale-read", "partition cluster.options.reads", "stale-read", "kill cluster.options.reads", false},
 	} {
 		own := []string{c.known}
@@ -316,19 +317,21 @@ func TestNext(t *testing.T) {
 	}
 }
 
-// New symptoms come first, and of these the ones that the known cause cannot explain.
+// What a known cause may explain waits, unless it is much quicker to examine.
 func TestNext_NewCauses(t *testing.T) {
 	open := func(anomaly string, run int) *Finding {
 		return &Finding{Name: anomaly, Anomalies: []string{anomaly}, Runs: []int{run}}
 	}
 	known := &Finding{Stage: controlling, Examined: true, Needs: []string{"kill"}, Shows: []string{"stale-read"}}
 	h := &hunt{state: &State{
-		Findings: []*Finding{known, open("G-single", 1), open("lost-write", 2), open("dirty-read", 3)},
+		Findings: []*Finding{known, open("G-single", 1), open("lost-write", 2), open("dirty-read", 3),
+			open("resurrected", 4)},
 		Seen: map[int]*sighting{
 			1: {Took: time.Second}, 2: {Took: time.Second, Has: known.Needs}, 3: {Took: 2 * time.Second},
+			4: {Took: time.Second / 10},
 		},
 	}}
-	for _, want := range []string{"dirty-read", "lost-write", "G-single"} {
+	for _, want := range []string{"resurrected", "dirty-read", "lost-write", "G-single"} {
 		f := h.next()
 		if f.Examined = true; f.Name != want {
 			t.Errorf("the hunt takes %s, want %s", f.Name, want)

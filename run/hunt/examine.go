@@ -20,7 +20,7 @@ import (
 const turn = 5 * time.Minute
 
 // next returns the finding that the hunt can finish soonest, or nil if all are examined. One that
-// has had a whole turn waits for the others, and so does one with the symptom of a known cause.
+// has had a whole turn waits for the others.
 func (h *hunt) next() *Finding {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -29,20 +29,8 @@ func (h *hunt) next() *Finding {
 		return nil
 	}
 	return slices.MinFunc(open, func(a, b *Finding) int {
-		return cmp.Or(cmp.Compare(a.Spent/turn, b.Spent/turn), h.state.alike(a)-h.state.alike(b),
-			cmp.Compare(h.state.left(a), h.state.left(b)))
+		return cmp.Or(cmp.Compare(a.Spent/turn, b.Spent/turn), cmp.Compare(h.state.left(a), h.state.left(b)))
 	})
-}
-
-// alike counts the known causes with the symptom of a finding whose own needs are unknown.
-func (s *State) alike(f *Finding) (n int) {
-	for _, known := range s.Findings {
-		like := func(own string) bool { return symptom(own) == symptom(f.Anomalies[0]) }
-		if f.Stage == shrinkingFaults && known.Stage > shrinkingFaults && slices.ContainsFunc(known.Shows, like) {
-			n++
-		}
-	}
-	return n
 }
 
 // left estimates how long repetitions take until a finding is finished as a cause of its own.
@@ -53,10 +41,25 @@ func (s *State) left(f *Finding) time.Duration {
 	if f.Stage == counting && f.stuck() {
 		return stuckCheck * turn
 	}
-	if f.Stage == shrinkingFaults && len(s.Suspects(f)) > 0 { // it seldom ends with a new cause
-		scenarios *= 3
+	return s.took(f) * time.Duration(scenarios*tries(share)*s.odds(f))
+}
+
+// odds estimates how many findings like this one the hunt examines for one new cause. They are worse
+// if each of its runs has what a known cause needs, and if a known cause has its symptom.
+func (s *State) odds(f *Finding) int {
+	if f.Stage > shrinkingFaults {
+		return 1
 	}
-	return s.took(f) * time.Duration(scenarios*tries(share))
+	odds, like := 1, func(own string) bool { return symptom(own) == symptom(f.Anomalies[0]) }
+	if len(s.Suspects(f)) > 0 {
+		odds *= 3
+	}
+	for _, known := range s.Findings {
+		if known.Stage > shrinkingFaults && slices.ContainsFunc(known.Shows, like) {
+			odds *= 4
+		}
+	}
+	return odds
 }
 
 func (h *hunt) fixed(n int) bool { return h.state.Seen[n] != nil && h.state.Seen[n].Fixed }

@@ -31,10 +31,11 @@ func (f *Finding) explains(anomaly, message string, has []string) bool {
 	return slices.Contains(f.Anomalies, anomaly)
 }
 
-// ofFeature reports whether the finding needs clients that do something special, and a run has all
-// its settings. Then the kind of fault does not matter: any of them makes a client retry.
+// ofFeature reports whether the finding needs clients that do something special, and a run has such
+// clients. Then faults and options of the cluster do not matter: any of them makes a client retry.
 func (f *Finding) ofFeature(has []string) bool {
-	return slices.ContainsFunc(f.Needs, isFeature) && subset(f.Needs, slices.Concat(has, ofFaults(f.Needs)))
+	features := slices.DeleteFunc(slices.Clone(f.Needs), func(need string) bool { return !isFeature(need) })
+	return len(features) > 0 && subset(features, has)
 }
 
 // symptom returns one name for anomalies that differ only in the workload that shows them. A read
