@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	_ "embed" // for the page's template
 	"fmt"
 	"html/template"
@@ -18,6 +19,7 @@ type Hunt struct {
 	Spent    time.Duration
 	Runs     string // how many had which verdict
 	Findings []HuntFinding
+	Advice   string // on where to begin; may be empty
 	// Doubt says why the hunt is undecided, even without a finding; empty: it is not.
 	Doubt     string
 	Undecided []HuntReport
@@ -111,7 +113,7 @@ func HuntPage(h Hunt) ([]byte, error) {
 	}
 	if n := len(h.Findings); n > 0 {
 		verdict, p.Heading = checker.Invalid, count(n, "finding", "findings")
-		p.Lede = "What comes back has the smallest scenario that still shows it. Run it with schism run."
+		p.Lede = cmp.Or(h.Advice, "What comes back has the smallest scenario that still shows it. Run it with schism run.")
 	}
 	p.show(verdict)
 	p.Title = p.Heading + " · " + h.Title + " · schism hunt"

@@ -166,7 +166,7 @@ func TestClient_OldDescription(t *testing.T) {
 	}
 }
 
-// A read gets all messages of its key in order, and its cost does not grow with those of other keys.
+// A read gets all messages of its key in order, and those of other keys add little cost.
 func TestClient_LongStream(t *testing.T) {
 	const messages, keys = 1003, 10
 	s := newServer(t)

@@ -157,7 +157,8 @@ func (c *client) all(ctx context.Context, key string) (history.Value, error) {
 
 // between reads the messages of a key from one sequence to another. The server skips those of other
 // keys: with a request for each of them, all reads of a long run would time out.
-func between(ctx context.Context, s jetstream.Stream, key string, from, to uint64) (values []history.Value, err error) {
+func between(ctx context.Context, s jetstream.Stream, key string, from, to uint64) ([]history.Value, error) {
+	var values []history.Value
 	for from <= to {
 		m, err := s.GetMsg(ctx, from, jetstream.WithGetMsgSubject(subject(key)))
 		if errors.Is(err, jetstream.ErrMsgNotFound) || err == nil && m.Sequence > to {

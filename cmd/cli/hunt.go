@@ -149,6 +149,9 @@ func huntSummary(s *hunt.State, dir string) string {
 			}
 		}
 	}
+	if advice := s.Advice(); advice != "" {
+		b.WriteString("\n" + wrap(advice, ""))
+	}
 	found := checker.ShowCount(len(s.Findings), "finding")
 	if len(s.Undecided) > 0 {
 		found = checker.ShowCount(len(s.Undecided), "undecided run") + " and " + found

@@ -61,7 +61,7 @@ func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
 	return h.cameBack(f, s, t)
 }
 
-// outdone reports whether the search has meanwhile shown a finding in a simpler and much shorter run.
+// outdone reports whether the search has now shown a finding in a simpler and much shorter run.
 func (h *hunt) outdone(f *Finding) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

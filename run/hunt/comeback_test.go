@@ -127,7 +127,7 @@ func TestComeBack_Luck(t *testing.T) {
 	}
 }
 
-// A machine that is busy for a while shows the anomaly without a fault. The finding gets its fault back.
+// For a while, a busy machine shows the anomaly without a fault. The finding gets its fault back.
 func TestComeBack_BusyMachine(t *testing.T) {
 	var calm atomic.Int64 // runs without faults
 	system := buggy(on("lost-write", "kill"))

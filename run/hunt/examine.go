@@ -44,8 +44,8 @@ func (s *State) left(f *Finding) time.Duration {
 	return s.took(f) * time.Duration(scenarios*tries(share)*s.odds(f))
 }
 
-// odds estimates how many findings like this one the hunt examines for one new cause. They are worse
-// if each of its runs has what a known cause needs, and if a known cause has its symptom.
+// odds estimates how many findings like this one the hunt examines for one new cause. They are
+// worse if each of its runs has what a known cause needs, and if a known cause has its symptom.
 func (s *State) odds(f *Finding) int {
 	if f.Stage > shrinkingFaults {
 		return 1

@@ -69,8 +69,8 @@ func (s *State) cause(anomaly string, in *sighting) (best *Finding) {
 	return best
 }
 
-// mayClaim keeps a finding with unknown needs from the runs that lack its own anomaly. Its first run
-// may have met two bugs, and all later runs with the second one would wait for its examination.
+// mayClaim keeps a finding with unknown needs from the runs that lack its own anomaly. Its first
+// run may have met two bugs, and all later runs with the second one would wait for its examination.
 func (f *Finding) mayClaim(anomaly string, in *sighting) bool {
 	own := func(name string) bool { return symptom(name) == symptom(f.Anomalies[0]) }
 	return f.Stage > shrinkingFaults || own(anomaly) || slices.ContainsFunc(in.Anomalies, own)

@@ -24,7 +24,8 @@ const mostLinks = 5
 // writePage writes index.html, with all findings so far.
 func (h *hunt) writePage() error {
 	page := report.Hunt{Title: h.name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
-		Doubt: h.state.Doubt(), Undecided: h.reports("run", h.state.Undecided), Moments: h.state.Learned.Moments.rows()}
+		Doubt: h.state.Doubt(), Advice: h.state.Advice(), Undecided: h.reports("run", h.state.Undecided),
+		Moments: h.state.Learned.Moments.rows()}
 	for i, f := range h.state.Ranked() {
 		text, _ := os.ReadFile(h.file(f)) // the hunt has said so if there is none
 		control, _ := os.ReadFile(h.controlFile(f))
@@ -112,6 +113,17 @@ func (s *State) Ranked() []*Finding {
 	return slices.SortedStableFunc(slices.Values(s.Findings), func(a, b *Finding) int {
 		return cmp.Or(b.Stage-a.Stage, len(s.Suspects(a))-len(s.Suspects(b)))
 	})
+}
+
+// Advice says how many findings may repeat others, so that their number is not taken for that of
+// the bugs. It is empty if none does.
+func (s *State) Advice() string {
+	suspect := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return len(s.Suspects(f)) == 0 })
+	if len(suspect) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d of the %d findings may have the cause of another one. Fix the others first, and hunt again.",
+		len(suspect), len(s.Findings))
 }
 
 // Status says how often a finding comes back, and whether it may belong to another one.
