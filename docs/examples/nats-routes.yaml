@@ -1,6 +1,7 @@
 # NATS 2.15.3 does not connect its servers again while their links are slow. Two servers dial each
-# other at the same time, and each closes the other's connection as a duplicate. In the control, the
-# links are as slow, but the servers keep their connections. nats-server must be on the PATH.
+# other at the same time, and each closes the other's connection as a duplicate. nats-server must be
+# on the PATH. In the control, the links are as slow, but the servers keep their connections:
+#   --set 'nemesis=[{at: 2s, for: 60s, delay: {by: 400ms, links: all<->all}}]'
 name: nats-routes
 cluster:
   binary: nats-server
@@ -12,12 +13,6 @@ cluster:
 client: {driver: nats}
 workload: {name: register, clients: 3, rate: 6/s, keys: 1, mix: {write: 1}, timeout: 5s, duration: 65s}
 limits: {unavailable: 45s}
-variants:
-  anomaly:
-    nemesis:
-      - {at: 2s, for: 60s, delay: {by: 400ms, links: all<->all}}
-      - {at: 8s, for: 1s, kill: all}
-    expect: {verdict: invalid, anomalies: [unavailable]}
-  control:
-    nemesis:
-      - {at: 2s, for: 60s, delay: {by: 400ms, links: all<->all}}
+nemesis:
+  - {at: 2s, for: 60s, delay: {by: 400ms, links: all<->all}}
+  - {at: 8s, for: 1s, kill: all}
