@@ -25,7 +25,8 @@ var imports = []struct {
 	{"schism/internal/testenv", []string{}},
 	{"schism/internal/lazy", []string{}},
 	{"schism/internal/logline", []string{}},
-	{"schism/internal/browse", []string{"schism/checker/...", "schism/history", "schism/run/hunt"}},
+	{"schism/internal/browse", []string{"schism/checker/...", "schism/history", "schism/internal/logline",
+		"schism/run/hunt"}},
 	{"schism/internal/logtime", []string{"schism/history", "schism/internal/logline"}},
 	{"schism/internal/pack", []string{"schism/checker/...", "schism/clients/exec", "schism/configs/strictyaml",
 		"schism/history", "schism/internal/logtime", "schism/run", "schism/scenario", "schism/systems/..."}},
@@ -43,7 +44,7 @@ var imports = []struct {
 	{"schism/history/importers", []string{"schism/history", "schism/internal/models"}},
 	{"schism/history/...", []string{"schism/history"}},
 	{"schism/configs/...", []string{}},
-	{"schism/cluster", []string{}},
+	{"schism/cluster", []string{"schism/internal/logline"}},
 	{"schism/cluster/templates", []string{"schism/cluster", "schism/configs/strictyaml"}},
 	{"schism/cluster/clustertest", []string{"schism/cluster/...", "schism/internal/testenv"}},
 	{"schism/cluster/process", []string{"schism/cluster/...", "schism/internal/netns"}},
@@ -93,7 +94,7 @@ var imports = []struct {
 	}},
 	{"schism/run", []string{
 		"schism/internal/clientlink", "schism/internal/nodeset",
-		"schism/run/internal/...", "schism/internal/logtime",
+		"schism/run/internal/...", "schism/internal/logline", "schism/internal/logtime",
 		"schism/clients", "schism/clients/exec", // client programs stay on this machine
 		"schism/scenario", "schism/systems", "schism/checker/...", "schism/clock", "schism/cluster",
 		"schism/configs/strictyaml", // to hide the values of environment variables

@@ -1,9 +1,12 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
+
+	"schism/internal/logline"
 )
 
 // Execer runs commands on the nodes.
@@ -23,13 +26,9 @@ type Failed struct{ error }
 
 // CommandError returns the error for a command that failed with this status and output.
 func CommandError(command []string, status, stdout, stderr string) error {
-	said := strings.TrimSpace(stderr)
-	if said == "" {
-		said = strings.TrimSpace(stdout)
-	}
 	failure := strings.Join(command, " ") + ": " + status
-	if said != "" {
-		failure += ": " + said[strings.LastIndexByte(said, '\n')+1:]
+	if said := cmp.Or(logline.Last(stderr), logline.Last(stdout)); said != "" {
+		failure += ": " + said
 	}
 	return Failed{errors.New(failure)}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"schism/internal/lazy"
+	"schism/internal/logline"
 )
 
 // Exit says how a node exited.
@@ -80,8 +81,7 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	if all := causedBy().FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
 		return string(all[len(all)-1][1])
 	}
-	text = bytes.TrimSpace(withoutUsage(text))
-	return string(text[bytes.LastIndexByte(text, '\n')+1:])
+	return logline.Last(string(withoutUsage(text)))
 }
 
 // LastLines returns the last eight lines of a log between two offsets, indented for an error

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"schism/clock"
@@ -13,6 +12,7 @@ import (
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/logline"
 )
 
 // Run runs a command on a node, such as a promotion or a backup. There is nothing to undo. The
@@ -106,8 +106,8 @@ func (c *command) Bites(context.Context, *Env) (bool, string, error) {
 		return false, c.outcome.Error(), nil
 	}
 	seen := fmt.Sprintf("it succeeded after %v", c.took.Round(time.Millisecond))
-	if output := strings.TrimSpace(c.output); output != "" {
-		seen += ": " + output[strings.LastIndexByte(output, '\n')+1:]
+	if said := logline.Last(c.output); said != "" {
+		seen += ": " + said
 	}
 	return true, seen, nil
 }

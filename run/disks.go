@@ -1,15 +1,14 @@
 package run
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"time"
 
 	"schism/cluster"
+	"schism/internal/logline"
 	"schism/internal/wait"
 	"schism/nemesis"
 	"schism/systems"
@@ -59,7 +58,12 @@ func (d disks) Outcome(ctx context.Context, node string) (serves bool, said stri
 			if err := d.run.cluster.KillNode(ctx, node); err != nil {
 				return false, "", err
 			}
-			said, err := lastLine(d.run.dir.NodeLog(node))
+			log, err := os.Open(d.run.dir.NodeLog(node))
+			if err != nil {
+				return false, "", err
+			}
+			defer log.Close()
+			said, err := logline.LastOf(log)
 			return false, said, err
 		}
 		if d.run.watch.Answered(node, began) {
@@ -69,28 +73,6 @@ func (d disks) Outcome(ctx context.Context, node string) (serves bool, said stri
 			return false, "", fmt.Errorf("%s neither answers nor has exited: %w", node, ctx.Err())
 		}
 	}
-}
-
-// maxLine limits the length of the line that lastLine returns, in bytes.
-const maxLine = 4096
-
-// lastLine returns the last non-empty line of a file.
-func lastLine(path string) (string, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
-	about, err := f.Stat()
-	if err != nil {
-		return "", err
-	}
-	end := make([]byte, min(maxLine, about.Size()))
-	if _, err := f.ReadAt(end, about.Size()-int64(len(end))); err != nil && !errors.Is(err, io.EOF) {
-		return "", err
-	}
-	end = bytes.TrimSpace(end)
-	return string(end[bytes.LastIndexByte(end, '\n')+1:]), nil
 }
 
 // expectedRefusal reports whether the node exited as it should, because the schedule had damaged

@@ -89,13 +89,14 @@ func (r *run) recovery() final.Recovery {
 
 // lastWords returns the line at the end of a node's log that best explains a failure, or "".
 func (r *run) lastWords(node string) string {
+	const end = 4096 // bytes
 	log, err := os.Open(r.dir.NodeLog(node))
 	if err != nil {
 		return ""
 	}
 	defer log.Close()
 	size := cluster.LogSize(log)
-	return cluster.LastWords(log, max(0, size-maxLine), size)
+	return cluster.LastWords(log, max(0, size-end), size)
 }
 
 // afterInterrupt is how long a run that was interrupted before its end still waits for the nodes,

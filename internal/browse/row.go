@@ -17,6 +17,7 @@ import (
 	"schism/checker"
 	"schism/checker/report"
 	"schism/history"
+	"schism/internal/logline"
 	"schism/run/hunt"
 )
 
@@ -170,16 +171,13 @@ func (d directory) unfinishedRun() report.IndexRow {
 // lastLine returns the last line of a run's log, and whether the run goes on. A run holds a lock on
 // its log, which ends with its process.
 func (d directory) lastLine(log string) (line string, running bool) {
-	f, info, err := open(d.Root, log)
+	f, _, err := open(d.Root, log)
 	if err != nil {
 		return "", false
 	}
 	defer f.Close()
 	running = errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK)
-	end := make([]byte, min(info.Size(), 1000))
-	n, _ := f.ReadAt(end, info.Size()-int64(len(end)))
-	text := strings.TrimSpace(string(end[:n]))
-	if line = text[strings.LastIndexByte(text, '\n')+1:]; line == "" && running {
+	if line, _ = logline.LastOf(f); line == "" && running {
 		line = "it starts"
 	}
 	return line, running

@@ -77,3 +77,23 @@ func TestTail(t *testing.T) {
 		}
 	}
 }
+
+func TestLastOf(t *testing.T) {
+	for text, want := range map[string]string{
+		"": "", "\n \n": "", "one": "one", "one\r\n  two\r\n\r\n": "two",
+		"one\n" + strings.Repeat("x", 5000): strings.Repeat("x", 4096),
+	} {
+		name := filepath.Join(t.TempDir(), "log")
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f, err := os.Open(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+		if got, err := LastOf(f); got != want || err != nil {
+			t.Errorf("%.20q: got %.20q and %v, want %.20q", text, got, err, want)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/logline"
 )
 
 // sayProgress says every minute what the hunt is doing, until ctx ends.
@@ -42,10 +43,8 @@ func (h *hunt) slowest() (lines []string) {
 	for dir, began := range h.playing.Range {
 		if took := time.Since(began.(time.Time)); took > longest {
 			log, _ := os.ReadFile(history.RunDir(dir.(string)).Log()) // it may have none yet
-			last := strings.TrimSpace(string(log))
-			last = strings.TrimSpace(last[strings.LastIndexByte(last, '\n')+1:])
 			longest, lines = took, []string{fmt.Sprintf("%s has run for %v: %s", dir, took.Round(time.Second),
-				cmp.Or(last, "it has no log here yet"))}
+				cmp.Or(logline.Last(string(log)), "it has no log here yet"))}
 		}
 	}
 	return lines

@@ -1,0 +1,29 @@
+package logline
+
+import (
+	"errors"
+	"io"
+	"os"
+	"strings"
+)
+
+// Last returns the last line of a text that is not empty.
+func Last(text string) string {
+	text = strings.TrimSpace(text)
+	return strings.TrimSpace(text[strings.LastIndexByte(text, '\n')+1:])
+}
+
+// LastOf returns the last line of a file that is not empty. Of a long line it returns the end.
+func LastOf(f *os.File) (string, error) {
+	const longest = 4096
+	info, err := f.Stat()
+	if err != nil {
+		return "", err
+	}
+	end := make([]byte, min(longest, info.Size()))
+	n, err := f.ReadAt(end, info.Size()-int64(len(end)))
+	if errors.Is(err, io.EOF) { // the file has just become shorter
+		err = nil
+	}
+	return Last(string(end[:n])), err
+}
