@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
 )
@@ -183,7 +184,7 @@ func (r *round) answer(ctx context.Context, step Step, q Question) (unmet, err e
 				strings.TrimSpace(string(reply.Kind)+" "+reply.Error))
 			return false
 		}
-		sleep(ctx, repeatPause)
+		clock.Sleep(ctx, repeatPause)
 		return ctx.Err() == nil
 	})
 	if err != nil || unmet == nil {

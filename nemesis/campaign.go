@@ -7,6 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
 )
@@ -82,7 +83,7 @@ func (v *lostCampaigns) campaign(ctx context.Context, e *Env, node string) (won 
 			if won, decided := v.decided(ctx, e, node, before.Term); decided {
 				return won, nil
 			}
-			if sleep(ctx, conditionPoll); ctx.Err() != nil {
+			if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
 				return false, fmt.Errorf("not every node noticed its campaign")
 			}
 		}
@@ -108,7 +109,7 @@ func (v *lostCampaigns) decided(ctx context.Context, e *Env, node string, before
 	}
 	// The nodes send their votes before their new terms can be read, so the last vote may still be on
 	// its way.
-	sleep(ctx, conditionPoll)
+	clock.Sleep(ctx, conditionPoll)
 	own, err = e.Control.Role(ctx, node)
 	return own.Role == "leader", err == nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/nodeset"
@@ -186,6 +187,6 @@ func measurePace(ctx context.Context, e *Env, node string, a, b float64) (pace, 
 		if p.holds(a) != p.holds(b) || !p.holds(a) && p.most-p.least < minRateChange || time.Since(began) > paceBound {
 			return p, nil
 		}
-		sleep(ctx, gonePoll)
+		clock.Sleep(ctx, gonePoll)
 	}
 }

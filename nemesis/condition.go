@@ -212,7 +212,7 @@ func (c Condition) await(
 			}
 			seen = leader + " led last"
 		}
-		sleep(ctx, conditionPoll)
+		clock.Sleep(ctx, conditionPoll)
 		switch {
 		case run.Err() != nil:
 			return "", fmt.Errorf("the run ended before this became true: %s", seen)
@@ -239,7 +239,7 @@ func (n *Nemesis) awaitCondition(run context.Context, c Condition, bound time.Du
 		if err != nil || holds {
 			return err
 		}
-		sleep(ctx, conditionPoll)
+		clock.Sleep(ctx, conditionPoll)
 		switch {
 		case run.Err() != nil:
 			return fmt.Errorf("the run ended before this became true: %s", seen)

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"schism/clock"
 	"schism/history"
 )
 
@@ -34,7 +35,7 @@ func (r *leaderTimes) Leader(ctx context.Context) (string, error) {
 		if leader := r.at(time.Since(r.began)); leader != "" {
 			return leader, nil
 		}
-		if sleep(ctx, 5*time.Millisecond); ctx.Err() != nil {
+		if clock.Sleep(ctx, 5*time.Millisecond); ctx.Err() != nil {
 			return "", ctx.Err()
 		}
 	}
@@ -51,7 +52,7 @@ func (r *leaderTimes) LastLeaders(ctx context.Context) (leader, former string, e
 		if now != "" && former != "" {
 			return now, former, nil
 		}
-		if sleep(ctx, 5*time.Millisecond); ctx.Err() != nil {
+		if clock.Sleep(ctx, 5*time.Millisecond); ctx.Err() != nil {
 			return "", "", errors.New("waited for a leader and a former leader")
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/nodeset"
@@ -77,7 +78,7 @@ func (h *holdTimers) allowElection(ctx context.Context, e *Env) error {
 		return err
 	}
 	_, err := h.leaders.Leader(ctx)
-	if sleep(ctx, conditionPoll); ctx.Err() != nil {
+	if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
 		err = fmt.Errorf("no leader after %v, and there will be none while all election timers are stopped", applyBound)
 	}
 	return err

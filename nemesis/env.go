@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"schism/clock"
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/clientlink"
@@ -170,7 +171,7 @@ func (e *Env) reach(ctx context.Context, node string, do func() error) (up bool,
 		if err = do(); err == nil {
 			return true, nil
 		}
-		if sleep(ctx, startPoll); ctx.Err() != nil {
+		if clock.Sleep(ctx, startPoll); ctx.Err() != nil {
 			return true, err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/nodeset"
@@ -149,7 +150,7 @@ func (t *trapNodes) arm(ctx context.Context, e *Env, node string, trap Trap) err
 	ctx, cancel := context.WithTimeout(ctx, announceBound)
 	defer cancel()
 	for !t.announced(e, node) {
-		if sleep(ctx, startPoll); ctx.Err() != nil {
+		if clock.Sleep(ctx, startPoll); ctx.Err() != nil {
 			return err
 		}
 	}
@@ -215,7 +216,7 @@ func (t *trapNodes) revive(ctx context.Context, e *Env, node string) error {
 				return nil
 			}
 		}
-		if sleep(ctx, startPoll); ctx.Err() != nil {
+		if clock.Sleep(ctx, startPoll); ctx.Err() != nil {
 			return errors.Join(err, fmt.Errorf("%s announced that it would exit, but it neither exited nor could be started",
 				node))
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/clock"
 	"schism/history"
 )
 
@@ -207,7 +208,7 @@ func (p *fakeControl) Leader(ctx context.Context) (string, error) {
 		if leader != "" {
 			return leader, nil
 		}
-		if sleep(ctx, 150*time.Millisecond); ctx.Err() != nil {
+		if clock.Sleep(ctx, 150*time.Millisecond); ctx.Err() != nil {
 			return "", errors.New("waited for a leader")
 		}
 		if !held {

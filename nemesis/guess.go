@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"schism/clock"
 	"schism/cluster"
 )
 
@@ -60,7 +61,7 @@ func (g *guess) look(ctx context.Context) (leader, former string, err error) {
 	if g.turn.Acquire(ctx, 1) == nil {
 		defer g.turn.Release(1)
 	}
-	for ; ctx.Err() == nil; sleep(ctx, conditionPoll) {
+	for ; ctx.Err() == nil; clock.Sleep(ctx, conditionPoll) {
 		able := slices.DeleteFunc(g.env.roster().with(member, leaving), func(node string) bool {
 			return !g.env.Layout.Holds(node) || g.env.hindrance(ctx, node) != ""
 		})

@@ -56,12 +56,12 @@ func (e *Env) rejoin(ctx context.Context, node string, ready bool) (apart string
 	defer cancel()
 	if inside(ctx) {
 		if apart = e.hindrance(ctx, node); apart != "" {
-			sleep(ctx, hinderedBound)
+			clock.Sleep(ctx, hinderedBound)
 			return apart, nil
 		}
 	}
 	go func() {
-		for ; ctx.Err() == nil; sleep(ctx, gonePoll) {
+		for ; ctx.Err() == nil; clock.Sleep(ctx, gonePoll) {
 			if exited, _ := e.restarted.Load(node); exited == true {
 				cancel()
 			}

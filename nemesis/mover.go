@@ -107,7 +107,7 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 		if proved, seen = m.listed(ctx, adds); proved && (!adds || m.knowsItself(ctx, &seen)) {
 			return seen, m.conclude(run, adds)
 		}
-		sleep(ctx, pause)
+		clock.Sleep(ctx, pause)
 	}
 	what := map[bool]string{true: "addition", false: "removal"}[adds] + " of " + m.node
 	if m.refusal == nil || m.accepted || m.Roster.seat(m.node).accepted {

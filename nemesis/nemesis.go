@@ -93,7 +93,7 @@ func (n *Nemesis) entry(ctx context.Context, began time.Time, rounds []Planned) 
 	for _, p := range rounds {
 		r := &round{n: n, entry: n.Schedule[p.Entry], place: p, around: make(map[string]*life)}
 		if p.Round == 0 || r.entry.Every > 0 {
-			sleep(ctx, p.At-clock.Since(ctx, began))
+			clock.Sleep(ctx, p.At-clock.Since(ctx, began))
 		} else {
 			r.unmet = unmet
 		}
@@ -199,7 +199,7 @@ func (l *life) last(ctx context.Context) bool {
 	if l.step.Until != (Condition{}) {
 		l.known, l.unmet = l.await(ctx, l.step.Until, left, l.known)
 	} else {
-		sleep(ctx, left)
+		clock.Sleep(ctx, left)
 	}
 	return goes || l.step.For > 0
 }
@@ -349,7 +349,7 @@ func (l *life) awaitGone(ctx context.Context) (gone bool, seen string, err error
 		if errors.Is(err, errExited) {
 			return false, seen, err
 		}
-		if sleep(ctx, gonePoll); ctx.Err() != nil {
+		if clock.Sleep(ctx, gonePoll); ctx.Err() != nil {
 			return false, seen, errors.Join(fmt.Errorf("still not gone after %v", undoBound), err)
 		}
 	}
@@ -377,5 +377,3 @@ func (n *Nemesis) announce(format string, args ...any) {
 		n.Announce(format, args...)
 	}
 }
-
-func sleep(ctx context.Context, span time.Duration) { clock.Sleep(ctx, span) }

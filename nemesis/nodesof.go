@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 
+	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/internal/lazy"
 )
@@ -183,7 +184,7 @@ func (c *chosenNodes) await(ctx context.Context, name string) ([]string, error) 
 		if len(nodes) > 0 {
 			return nodes, nil
 		}
-		if sleep(ctx, conditionPoll); ctx.Err() != nil {
+		if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
 			return nil, fmt.Errorf("the step %s has not chosen its nodes yet", name)
 		}
 	}

@@ -93,7 +93,7 @@ func (r *rolling) all(ctx context.Context, e *Env, span time.Duration) error {
 		if err := r.back(ctx, e, k); err != nil {
 			return err
 		}
-		sleep(ctx, slot*time.Duration(i+1)-clock.Since(ctx, r.began))
+		clock.Sleep(ctx, slot*time.Duration(i+1)-clock.Since(ctx, r.began))
 		if ctx.Err() != nil && r.done < len(r.turns) {
 			return fmt.Errorf("the run ended after %s", k.nodes[0])
 		}

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"schism/clock"
 	"schism/internal/waiting"
 )
 
@@ -99,7 +100,7 @@ func (r *round) step(ctx context.Context, step Step, number int) error {
 	case step.Ask != nil:
 		return r.ask(ctx, step, number)
 	case step.Until == (Condition{}):
-		sleep(ctx, step.For)
+		clock.Sleep(ctx, step.For)
 		return nil
 	}
 	known, unmet := r.await(ctx, step.Until, step.For, r.known)

@@ -6,6 +6,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"schism/clock"
 	"schism/configs/strictyaml"
 	"schism/history"
 )
@@ -96,7 +97,7 @@ func (h *handOver) inVain(ctx context.Context, e *Env) error {
 		if err == nil {
 			return nil
 		}
-		if sleep(ctx, conditionPoll); ctx.Err() != nil {
+		if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
 			return fmt.Errorf("%s, and no other leader took the order: %w", h.hindered, err)
 		}
 	}
@@ -146,7 +147,7 @@ func (l *newLeader) become(ctx context.Context, e *Env, attempt func() error) er
 			if leads, err := l.isLeader(ctx, e); err == nil && leads {
 				return nil
 			}
-			if sleep(ctx, conditionPoll); ctx.Err() != nil {
+			if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
 				if failed != nil {
 					return fmt.Errorf("%s is not the leader: %w", l.node, failed)
 				}

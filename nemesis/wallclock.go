@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/clock"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -123,7 +124,7 @@ func (s *shiftClocks) Bites(ctx context.Context, e *Env) (holds bool, seen strin
 		if holds || err != nil {
 			break
 		}
-		sleep(ctx, gonePoll)
+		clock.Sleep(ctx, gonePoll)
 	}
 	return holds, seen, err
 }
@@ -179,7 +180,7 @@ func readClocks(ctx context.Context, e *Env, node string, rates bool) ([]cluster
 	if !rates {
 		return clocks, nil
 	}
-	sleep(ctx, rateTime)
+	clock.Sleep(ctx, rateTime)
 	second, err := e.clocks().ReadWallClock(ctx, node)
 	clocks = nil
 	for _, r := range second {

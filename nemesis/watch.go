@@ -89,7 +89,7 @@ func (w *watch) await(run context.Context, within time.Duration) (err error) {
 	if w.moment.call() != "" {
 		poll, missing = callPoll, "made such a call"
 	}
-	for ; ctx.Err() == nil; sleep(ctx, poll) {
+	for ; ctx.Err() == nil; clock.Sleep(ctx, poll) {
 		for _, node := range w.nodes {
 			if w.saw, err = w.lookouts[node].saw(ctx); w.saw != "" {
 				w.node, w.at = node, time.Now()

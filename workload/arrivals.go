@@ -42,7 +42,7 @@ func (a *arrivals) wait(ctx context.Context) bool {
 	due := a.due(a.taken)
 	a.taken++
 	a.mu.Unlock()
-	sleep(ctx, due.Sub(clock.Now(ctx)))
+	clock.Sleep(ctx, due.Sub(clock.Now(ctx)))
 	if ctx.Err() != nil {
 		return false
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"schism/clock"
 	"schism/history"
 	"schism/internal/reasons"
 	"schism/internal/waiting"
@@ -106,7 +107,7 @@ func OpenSession(ctx context.Context, dial Dial, nodes []string) (session uint64
 			refused.Add(node, "", err.Error())
 		}
 		waiting.Seen(ctx, refused.ByNode())
-		if sleep(ctx, firstPause); ctx.Err() != nil {
+		if clock.Sleep(ctx, firstPause); ctx.Err() != nil {
 			return 0, fmt.Errorf("open a session: %s", refused.ByNode())
 		}
 	}
@@ -147,7 +148,7 @@ func (r *retrier) Do(ctx context.Context, op Op) Answer {
 		r.Close() // drop late answers
 		r.at = (r.at + 1) % len(r.nodes)
 		if all.n%len(r.nodes) == 0 {
-			sleep(ctx, pause)
+			clock.Sleep(ctx, pause)
 			pause = min(2*pause, lastPause)
 		}
 		if ctx.Err() != nil {

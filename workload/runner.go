@@ -177,7 +177,7 @@ func (r *Runner) client(ctx context.Context, i int) error {
 			seat = r.sit(i)
 			process = r.replace(process)
 		case !history.Served(a.Kind, a.Error):
-			sleep(ctx, pause-time.Since(began)) // a timeout has already used up this time
+			clock.Sleep(ctx, pause-time.Since(began)) // a timeout has already used up this time
 			pause = min(2*pause, r.longestPause())
 		default:
 			pause = firstPause
@@ -189,7 +189,7 @@ func (r *Runner) client(ctx context.Context, i int) error {
 // next waits until client i may send, and returns its operation. ok is false if ctx has ended.
 func (r *Runner) next(ctx context.Context, i int, s seat) (op Op, ok bool) {
 	for r.closed(s) && ctx.Err() == nil {
-		sleep(ctx, firstPause)
+		clock.Sleep(ctx, firstPause)
 	}
 	if r.watches(i) {
 		return r.nextWatch(ctx, i, s)
@@ -294,5 +294,3 @@ func (a Answer) check() error {
 	}
 	return fmt.Errorf("the answer is of kind %q", a.Kind)
 }
-
-func sleep(ctx context.Context, span time.Duration) { clock.Sleep(ctx, span) }

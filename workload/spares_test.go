@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"schism/clock"
 	"schism/history"
 )
 
@@ -42,7 +43,7 @@ func (p *program) setStarted(started bool, by int) {
 func (p *program) Open(ctx context.Context) {
 	if !p.started {
 		p.setStarted(true, +1)
-		sleep(ctx, 3*time.Second)
+		clock.Sleep(ctx, 3*time.Second)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"schism/clock"
 	"schism/history"
 )
 
@@ -25,7 +26,7 @@ func (r *Runner) watches(i int) bool {
 // nextWatch waits for a write that watcher i has not read, and returns the read.
 func (r *Runner) nextWatch(ctx context.Context, i int, s seat) (op Op, ok bool) {
 	Prepare(ctx, s.reads.Client)
-	sleep(ctx, watchPause)
+	clock.Sleep(ctx, watchPause)
 	select {
 	case key := <-r.written[i]:
 		op = r.Watch(key)
