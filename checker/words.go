@@ -113,6 +113,8 @@ func ShowTime(t time.Duration) string { return fmt.Sprintf("%.3f s", t.Seconds()
 func ShowSpan(d time.Duration) string {
 	unit, name := time.Second, "s"
 	switch {
+	case d < 0:
+		return "−" + ShowSpan(-d)
 	case d < time.Millisecond:
 		unit, name = time.Microsecond, "µs"
 	case d < time.Second:

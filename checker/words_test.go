@@ -122,7 +122,7 @@ func TestShowSpan(t *testing.T) {
 	for d, want := range map[time.Duration]string{
 		1880 * time.Millisecond: "1.88 s", 12345 * time.Millisecond: "12.3 s", 340 * time.Millisecond: "340 ms",
 		1234 * time.Microsecond: "1.23 ms", 210 * time.Microsecond: "210 µs", 1500 * time.Nanosecond: "1.5 µs",
-		123456 * time.Millisecond: "123 s", 20 * time.Second: "20 s", 0: "0 µs",
+		123456 * time.Millisecond: "123 s", 20 * time.Second: "20 s", 0: "0 µs", -time.Second: "−1 s",
 	} {
 		if got := ShowSpan(d); got != want {
 			t.Errorf("%v: got %q, want %q", d, got, want)

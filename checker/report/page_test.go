@@ -287,7 +287,7 @@ func evidence(in Input) map[string]bool {
 	for _, a := range times {
 		for _, b := range times {
 			d := (a - b).Abs()
-			known[span(d)], known[significant(d.Seconds())+" s"] = true, true
+			known[span(d)], known[fmt.Sprintf("%.2f s", d.Seconds())] = true, true
 		}
 	}
 	for _, f := range in.History.Faults {

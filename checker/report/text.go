@@ -2,9 +2,9 @@ package report
 
 import (
 	"fmt"
-	"strings"
 	"unicode/utf8"
 
+	"schism/checker"
 	"schism/history"
 )
 
@@ -76,12 +76,7 @@ func name(s string) string  { return ellipsis(history.PlainLine(s), maxName) }
 func value(s string) string { return ellipsis(history.PlainLine(s), maxValue) }
 
 // list joins names for sentences: "n1", "n1 and n2", "n1, n2 and n3".
-func list(names []string) string {
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
-}
+func list(names []string) string { return checker.ShowList(names) }
 
 // count is "1 partition" or "2 partitions".
 func count(n int, one, many string) string {

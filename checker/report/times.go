@@ -2,7 +2,6 @@ package report
 
 import (
 	"strconv"
-	"strings"
 	"time"
 
 	"schism/checker"
@@ -12,32 +11,7 @@ import (
 func instant(t time.Duration) string { return checker.ShowTime(t) }
 
 // span formats a duration with three significant digits, in a suitable unit.
-func span(d time.Duration) string {
-	switch {
-	case d < 0:
-		return "−" + span(-d)
-	case d < time.Millisecond:
-		return significant(float64(d)/float64(time.Microsecond)) + " µs"
-	case d < time.Second:
-		return significant(float64(d)/float64(time.Millisecond)) + " ms"
-	}
-	return significant(d.Seconds()) + " s"
-}
-
-func significant(v float64) string {
-	digits := 2
-	switch {
-	case v >= 99.95:
-		digits = 0
-	case v >= 9.995:
-		digits = 1
-	}
-	s := strconv.FormatFloat(v, 'f', digits, 64)
-	if strings.Contains(s, ".") {
-		s = strings.TrimRight(strings.TrimRight(s, "0"), ".")
-	}
-	return s
-}
+func span(d time.Duration) string { return checker.ShowSpan(d) }
 
 // axisSteps are the possible distances between two labels of a time axis.
 var axisSteps = []time.Duration{
