@@ -27,7 +27,9 @@ func startServer(t *testing.T, args ...string) (address string) {
 	address = listener.Addr().String()
 	_, port, _ := net.SplitHostPort(address)
 	_ = listener.Close()
-	server := exec.Command(binary, append([]string{"--bind", "127.0.0.1", "--port", port, "--save", ""}, args...)...)
+	server := exec.Command(binary, "--bind", "127.0.0.1", "--port", port, "--save", "",
+		"--repl-diskless-sync-delay", "0") // otherwise a replica waits five seconds for its data
+	server.Args = append(server.Args, args...)
 	server.Dir, server.Stdout = t.TempDir(), t.Output()
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
