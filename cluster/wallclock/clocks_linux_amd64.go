@@ -298,8 +298,8 @@ func (t *target) install() error {
 	})
 }
 
-// alive reports whether a process exists and has not exited.
+// alive reports whether a process exists and has not begun to exit.
 func alive(pid int) bool {
 	now, err := readStat(fmt.Sprintf("/proc/%d/stat", pid))
-	return err == nil && !now.ended()
+	return err == nil && !now.ended() && !now.exiting
 }

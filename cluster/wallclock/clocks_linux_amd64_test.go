@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -218,6 +219,35 @@ func TestClocks_Busy(t *testing.T) {
 			p.set(t, cluster.ClockShift{Offset: time.Duration(i) * time.Minute})
 		}
 		p.expect(t, "", 29*60)
+	}
+}
+
+// A process that exits loses its memory before it becomes a zombie. The first process of a namespace
+// stays in between until all others are reaped.
+func TestClocks_ExitingProcess(t *testing.T) {
+	testenv.NeedRoot(t)
+	need(t, "nsenter")
+	first := exec.Command("sleep", "600")
+	first.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID}
+	testenv.Need(t, "root", first.Start())
+	t.Cleanup(func() { _, _ = first.Process.Kill(), first.Wait() })
+	pid := first.Process.Pid
+	// cat does not reap its child in the namespace.
+	start(t, "nsenter", "--pid", "--no-fork", "--target", strconv.Itoa(pid), "sh", "-c", "sleep 600 & exec cat")
+	if err := first.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	for began := time.Now(); ; time.Sleep(time.Millisecond) {
+		if _, err := findImage(pid); err != nil {
+			break
+		}
+		if time.Since(began) > time.Minute {
+			t.Fatal("the killed process still has its memory")
+		}
+	}
+	clocks := &Clocks{List: func() ([]int, error) { return []int{pid}, nil }}
+	if seen, err := clocks.Read(); len(seen) > 0 || err != nil {
+		t.Errorf("got %v, %v; want no clock and no error", seen, err)
 	}
 }
 

@@ -57,6 +57,7 @@ type stat struct {
 	state         rune
 	parent, group int
 	paused        bool // by a signal; only the file of a thread shows it for sure
+	exiting       bool // it runs no more code, and may have no memory, long before it has ended
 }
 
 func (s stat) ended() bool { return s.state == 'Z' || s.state == 'X' }
@@ -69,10 +70,14 @@ func readStat(path string) (s stat, err error) {
 		return s, err
 	}
 	rest := text[bytes.LastIndexByte(text, ')')+1:]
-	if _, err := fmt.Sscanf(string(rest), " %c %d %d", &s.state, &s.parent, &s.group); err != nil {
+	var other, flags int64
+	_, err = fmt.Sscanf(string(rest), " %c %d %d %d %d %d %d", &s.state, &s.parent, &s.group, &other, &other, &other,
+		&flags)
+	if err != nil {
 		return s, fmt.Errorf("unexpected format of %s: %w", path, err)
 	}
-	s.paused = s.state == 'T'
+	const exiting = 4 // PF_EXITING
+	s.paused, s.exiting = s.state == 'T', flags&exiting != 0
 	const exitCode = 49 // of a traced thread: the reason for its stop
 	if fields := bytes.Fields(rest); s.state == 't' && len(fields) > exitCode {
 		code, _ := strconv.Atoi(string(fields[exitCode]))

@@ -52,12 +52,13 @@ func (c *Clocks) Read() (all []cluster.ClockReading, err error) {
 	defer func() { err = errors.Join(err, r.close()) }()
 	for _, pid := range pids {
 		seen, err := r.read(pid)
-		if err != nil && alive(pid) {
+		if !alive(pid) {
+			continue
+		}
+		if err != nil {
 			return nil, fmt.Errorf("cannot read the clock of process %d: %w", pid, err)
 		}
-		if err == nil {
-			all = append(all, seen)
-		}
+		all = append(all, seen)
 	}
 	return all, nil
 }
