@@ -56,5 +56,5 @@ type FaultyDisks interface {
 // DiskTest is the result of a small write with fsync.
 type DiskTest struct {
 	Error string        `json:"error,omitempty"` // the error that a program gets
-	Took  time.Duration `json:"took_ns"`
+	Took  time.Duration `json:"took_ns"`         // the fsync alone
 }

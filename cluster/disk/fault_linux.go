@@ -60,8 +60,8 @@ func (d *Disk) Test() (seen cluster.DiskTest, err error) {
 	return seen, err
 }
 
-func (d *Disk) test() cluster.DiskTest {
-	began := time.Now()
+// test times only the fsync. On a busy machine, the calls before it would add several times as much.
+func (d *Disk) test() (seen cluster.DiskTest) {
 	path := filepath.Join(d.point, "test")
 	f, err := os.Create(path)
 	if err == nil {
@@ -70,9 +70,10 @@ func (d *Disk) test() cluster.DiskTest {
 		_, err = f.WriteString("test")
 	}
 	if err == nil {
+		began := time.Now()
 		err = f.Sync()
+		seen.Took = time.Since(began)
 	}
-	seen := cluster.DiskTest{Took: time.Since(began)}
 	if errno := syscall.Errno(0); errors.As(err, &errno) {
 		seen.Error = errno.Error()
 	} else if err != nil {

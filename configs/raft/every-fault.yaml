@@ -62,7 +62,7 @@ nemesis:
         meanwhile:
           - {campaign-in-vain: n3}
       - {until: leader, within: 2m}
-      - {slow-disk: {at: leader, by: 100ms}, for: 300ms}
+      - {slow-disk: {at: leader, by: 400ms}, for: 300ms}
       - {until: leader, within: 2m}
       - {full-disk: leader, for: 300ms}
       - {until: leader, within: 2m}
