@@ -26,7 +26,6 @@ func ownNetwork(t *testing.T) {
 
 // TestTables sends datagrams that all come from one address.
 func TestTables(t *testing.T) {
-	t.Parallel()
 	ownNetwork(t)
 	held := make(map[uint16]Impairment)
 	f, err := openTables(func(queues map[uint16]Impairment) error { held = queues; return nil })

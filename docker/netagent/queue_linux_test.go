@@ -29,7 +29,6 @@ func TestQueue(t *testing.T) {
 		}
 		return
 	}
-	t.Parallel()
 	for ip, skew := range map[string]string{"127.0.0.1": "30", "::1": "-3"} {
 		t.Run(ip, func(t *testing.T) {
 			ownNetwork(t)

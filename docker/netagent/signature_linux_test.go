@@ -14,7 +14,6 @@ import (
 // TestSign connects a standby to a primary through a Service. All are addresses of the loopback
 // interface, so one firewall serves both nodes.
 func TestSign(t *testing.T) {
-	t.Parallel()
 	ownNetwork(t)
 	primary, standby := netip.MustParseAddr("127.0.0.2"), netip.MustParseAddr("127.0.0.3")
 	third := netip.MustParseAddr("127.0.0.4")
