@@ -60,7 +60,7 @@ func (d *Disk) Test() (seen cluster.DiskTest, err error) {
 	return seen, err
 }
 
-// test times only the fsync. On a busy machine, the calls before it would add several times as much.
+// test times only the fsync. On a busy machine, the calls before it take several times as long.
 func (d *Disk) test() (seen cluster.DiskTest) {
 	path := filepath.Join(d.point, "test")
 	f, err := os.Create(path)

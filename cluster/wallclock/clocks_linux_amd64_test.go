@@ -222,8 +222,8 @@ func TestClocks_Busy(t *testing.T) {
 	}
 }
 
-// A process that exits loses its memory before it becomes a zombie. The first process of a namespace
-// stays in between until all others are reaped.
+// A process that exits loses its memory before it becomes a zombie. The first process of a
+// namespace stays in between until all others are reaped.
 func TestClocks_ExitingProcess(t *testing.T) {
 	testenv.NeedRoot(t)
 	need(t, "nsenter")
