@@ -13,6 +13,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"schism/checker"
@@ -148,26 +149,30 @@ func decide(ctx context.Context, p *search.Pool, all []Key, confirmed bool) {
 	}
 	p.Decide(ctx, rest)
 	if confirmed {
-		search.Each(p, quick, func(j *Judgement) { j.confirm(ctx, p.Guard) })
+		var unanswered atomic.Int64
+		search.Each(p, quick, func(j *Judgement) { j.confirm(ctx, p.Guard, &unanswered) })
 	}
 }
 
 // The limits for a second opinion from Porcupine: the size of the key, and the time. The verdict
-// stands without it.
+// stands without it. The keys of one history are alike, so each key that gets no answer halves the
+// time for the next.
 const (
-	confirmOps  = 5000
-	confirmTime = 250 * time.Millisecond
+	confirmOps       = 5000
+	confirmTime      = 250 * time.Millisecond
+	leastConfirmTime = 5 * time.Millisecond
 )
 
 // confirm compares a verdict that needed no search with Porcupine's, where that is cheap. The two
 // must never differ. If they do, one of them is wrong, and the key becomes Unknown.
-func (j *Judgement) confirm(ctx context.Context, g *search.Guard) {
-	limit := min(confirmTime, search.UntilEnd(ctx))
+func (j *Judgement) confirm(ctx context.Context, g *search.Guard, unanswered *atomic.Int64) {
+	limit := min(max(confirmTime>>unanswered.Load(), leastConfirmTime), search.UntilEnd(ctx))
 	if j.Model.Step == nil || j.Size > confirmOps || limit <= 0 {
 		return
 	}
 	linearizable, ok, _ := g.Ask(ctx, j.Model, j.Beginning(j.Size), limit)
 	if !ok {
+		unanswered.Add(1)
 		return
 	}
 	if j.confirmed = linearizable == (j.Verdict == checker.Valid); !j.confirmed {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/anishathalye/porcupine"
 
@@ -63,6 +65,24 @@ func TestCheck(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Keys that are too hard for Porcupine do not use up the time of a check. An easy key after them
+// still gets its second opinion.
+func TestConfirm_HardKeys(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var all []Key
+		for range 20 {
+			k := newOddKey(checker.Valid, true)
+			k.Model.Step = func(any, any, any) (bool, any) { <-t.Context().Done(); return true, 0 }
+			all = append(all, k)
+		}
+		easy, started := newOddKey(checker.Valid, false), time.Now()
+		decide(t.Context(), &search.Pool{Jobs: 1, Guard: search.Unguarded()}, append(all, easy), true)
+		if took := time.Since(started); took > 3*confirmTime || easy.Verdict != checker.Unknown {
+			t.Errorf("it took %v, and the wrong verdict of the easy key became %v", took, easy.Verdict)
+		}
+	})
 }
 
 // A caller learns that a key is invalid while its proof takes long.
