@@ -316,6 +316,16 @@ func TestClient_Queue(t *testing.T) {
 	queue := func(f, key, value string) workload.Op {
 		return workload.Op{F: f, Key: key, Model: history.ModelBroker, Value: history.Value(value)}
 	}
+	// The server acknowledges a message before its consumer knows of it. So a queue may look empty
+	// for a moment, which the model of a broker allows.
+	answer := func(c *client, op workload.Op, want string) workload.Answer {
+		for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
+			a := do(t, c, op, enough)
+			if string(a.Value) != "null" || want == "null" || time.Since(began) > enough {
+				return a
+			}
+		}
+	}
 	for i, step := range []struct {
 		op   workload.Op
 		want string
@@ -328,7 +338,7 @@ func TestClient_Queue(t *testing.T) {
 		{queue(history.Dequeue, "x", ""), "3"},
 		{queue(history.Dequeue, "x", ""), "null"},
 	} {
-		if a := do(t, c, step.op, enough); a.Kind != history.OK || string(a.Value) != step.want {
+		if a := answer(c, step.op, step.want); a.Kind != history.OK || string(a.Value) != step.want {
 			t.Errorf("step %d: %+v, want %s", i, a, step.want)
 		}
 	}
@@ -337,11 +347,8 @@ func TestClient_Queue(t *testing.T) {
 	}
 	other := s.dial()
 	defer other.Close()
-	for began := time.Now(); string(do(t, other, queue(history.Dequeue, "y", ""), enough).Value) != "2"; {
-		if time.Since(began) > enough {
-			t.Fatal("the message does not come again")
-		}
-		time.Sleep(10 * time.Millisecond)
+	if a := answer(other, queue(history.Dequeue, "y", ""), "2"); string(a.Value) != "2" {
+		t.Fatalf("the message does not come again: %+v", a)
 	}
 
 	s.pause(t)
