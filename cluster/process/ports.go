@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"strconv"
+	"sync/atomic"
 	"syscall"
 )
 
@@ -27,6 +28,14 @@ type reservation struct {
 // nothing holds it.
 const blockSize = 64
 
+// Blocks are tried in turn, so a cluster that starts again gets other ports. The first one is
+// random. The scenario's seed must not decide, because two runs of the same scenario would
+// collide.
+var (
+	firstBlock  = rand.Uint32()
+	blocksTried atomic.Uint32
+)
+
 // reservePorts finds n free ports, and holds the guards of their blocks. The ports are below the
 // range that the system uses for outgoing connections. Otherwise, such a connection could take the
 // port of a node that is down.
@@ -38,11 +47,9 @@ func reservePorts(n int) (found, guards []*reservation, err error) {
 			lowestPort+1000)
 	}
 	blocks := (limit - lowestPort) / blockSize
-	// Start at a random block. The scenario's seed must not decide, because two runs of the same
-	// scenario would collide.
-	start := rand.IntN(blocks)
 	for i := 0; i < blocks && len(found) < n; i++ {
-		guard := &reservation{port: lowestPort + (start+i)%blocks*blockSize, fd: -1}
+		block := (firstBlock + blocksTried.Add(1)) % uint32(blocks)
+		guard := &reservation{port: lowestPort + int(block)*blockSize, fd: -1}
 		if guard.hold(false) != nil {
 			continue
 		}

@@ -54,3 +54,20 @@ func TestPorts_Differ(t *testing.T) {
 		}
 	}
 }
+
+// A cluster that starts again because a port was taken gets other ports.
+func TestPorts_NotTheSameAgain(t *testing.T) {
+	last := 0
+	for range 5000 {
+		found, guards, err := reservePorts(1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		releaseAll(found)
+		releaseAll(guards)
+		if found[0].port == last {
+			t.Fatalf("port %d was reserved twice in a row", last)
+		}
+		last = found[0].port
+	}
+}
