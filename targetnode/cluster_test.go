@@ -213,9 +213,9 @@ func (c *cluster) advanceClock(m *member, d time.Duration) {
 	c.control(m, "PUT", "/v1/clock", `{"rate":1}`)
 }
 
-// elect makes the running node with the longest log the leader. It is for a cluster whose earlier
-// leaders have stopped or restarted. It lets so much time pass that the nodes may vote again, and
-// it keeps all other nodes from campaigning.
+// elect returns a new leader of a cluster whose earlier leaders have stopped or restarted. It lets
+// so much time pass that the nodes may vote again, and the node with the longest log campaigns.
+// A late message of the old leader can spoil that. Then the nodes' own timers elect a leader.
 func (c *cluster) elect() *member {
 	c.t.Helper()
 	var heir *member
@@ -240,13 +240,12 @@ func (c *cluster) elect() *member {
 		}
 	}
 	c.control(heir, "POST", "/v1/campaign", "")
-	l := c.leader()
 	for _, m := range c.nodes {
 		if m.stop != nil {
 			c.control(m, "PUT", "/v1/election", `{"hold":false}`)
 		}
 	}
-	return l
+	return c.leader()
 }
 
 // awaitAnswer waits until a node that was just started answers.

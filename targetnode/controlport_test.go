@@ -78,18 +78,22 @@ func TestControlPort_Campaign(t *testing.T) {
 	}
 	s.stop(s.leader)
 	winner := s.followers[1]
-	for _, m := range s.followers { // so that neither still refuses its vote because of the old leader
-		s.advanceClock(m, longElectionTimeout)
+	for _, m := range s.followers { // a timer that is not held would expire
+		s.advanceClock(m, 2*longElectionTimeout)
 	}
 	if st, err := s.status(winner); err != nil || st.Role != "follower" {
 		t.Errorf("before it is told to it is %+v, %v", st, err)
 	}
-	s.control(winner, "POST", "/v1/campaign", "")
 	await(t, bound, "the told one leads", func() string {
-		if st, err := s.status(winner); err != nil || st.Role != "leader" {
-			return fmt.Sprintf("%+v, %v", st, err)
+		st, err := s.status(winner)
+		switch st.Role {
+		case "leader":
+			return ""
+		case "follower", "pre-candidate": // each late message of the old leader can spoil a campaign
+			s.advanceClock(s.followers[0], longElectionTimeout)
+			s.control(winner, "POST", "/v1/campaign", "")
 		}
-		return ""
+		return fmt.Sprintf("%+v, %v", st, err)
 	})
 	if st, err := s.status(s.followers[0]); err != nil || st.Role != "follower" {
 		t.Errorf("the held one is %+v, %v", st, err)

@@ -200,9 +200,13 @@ var places = []struct {
 	{failpoint.ReplyAfterWrite, false, false, true, func(s *scene) string { return s.reached(true, true) }},
 }
 
+// newScene starts three nodes, and waits until all of them have applied one write.
 func newScene(t *testing.T) *scene {
 	c := newCluster(t, 3, nil)
 	l := c.leader()
 	c.mustOp(l, `{"op":"put","key":"x","value":1}`)
+	for _, m := range c.nodes { // the answer only says that a majority has it
+		c.awaitState(m, map[string]string{"x": "1"})
+	}
 	return &scene{cluster: c, leader: l, followers: c.followers(l)}
 }
