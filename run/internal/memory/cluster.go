@@ -15,10 +15,9 @@ import (
 	"time"
 
 	"schism/cluster"
-	"schism/history"
 )
 
-// Cluster is a replicated store of registers. Its nodes can be killed, paused and cut off.
+// Cluster is a replicated store for every workload. Its nodes can be killed, paused and cut off.
 type Cluster struct {
 	cluster.Cluster // nil: it has no other faults
 
@@ -33,6 +32,7 @@ type Cluster struct {
 	term    uint64    // of the last election
 	leader  string    // empty: no node leads a majority
 	vacant  time.Time // when the election began
+	broken  broken
 }
 
 // clusters has each running Cluster by its address. Clients find it there, even if a run has
@@ -43,7 +43,7 @@ var clusters sync.Map
 func Start(ctx context.Context, _ cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
 	c := &Cluster{spec: spec, defects: spec.Program.Args(cluster.View{}), nodes: make(map[string]*node)}
 	for _, name := range spec.Nodes {
-		c.nodes[name] = &node{state: cluster.Stopped, data: make(map[string]history.Value)}
+		c.nodes[name] = &node{state: cluster.Stopped, data: make(data)}
 	}
 	c.members = cluster.View{Nodes: spec.Nodes, Spares: spec.Spares}.Founders()
 	for _, name := range c.members {

@@ -1,7 +1,6 @@
 package memory
 
 import (
-	"bytes"
 	"context"
 	"errors"
 
@@ -11,10 +10,17 @@ import (
 	"schism/workload"
 )
 
-// driver reads, writes and compares registers.
+// driver has the operations of every workload.
 type driver struct{}
 
-func (*driver) Operations() clients.Operations      { return clients.Of(history.ModelCASRegister) }
+func (*driver) Operations() clients.Operations {
+	var models []string
+	for _, kind := range workload.Kinds() {
+		models = append(models, kind.Model)
+	}
+	return clients.Of(models...)
+}
+
 func (*driver) StoresPadding()                      {}
 func (*driver) Dial(n cluster.Node) workload.Client { return client{n} }
 
@@ -30,12 +36,12 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 			a = workload.Answer{Kind: history.Fail, Error: "still loading"}
 		case c.has(leaderOnly) && c.leader != cl.to.Name:
 			a = workload.Answer{Kind: history.Fail, Error: "not the leader"}
-		case c.has(wedged) && c.term > 1 && op.F != history.Read:
+		case c.has(wedged) && c.term > 1 && history.Changes(op.F, op.Value):
 			a, hangs = workload.Answer{Kind: history.Fail, Error: "a transfer is in progress"}, c.has(writesHang)
 		case c.served(cl.to.Name):
-			a = c.execute(op)
+			a = c.serve(cl.to.Name, op)
 		case op.F == history.Read && c.has(staleReads):
-			a = workload.Answer{Kind: history.OK, Value: n.read(op.Key)}
+			a = ok(n.data.read(op.Key))
 		default:
 			a = workload.Answer{Kind: history.Fail, Error: "no leader"}
 		}
@@ -51,28 +57,4 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 		return workload.Unknown(op, clients.Reason(ctx, err))
 	}
 	return a
-}
-
-// execute lets the leader execute an operation.
-func (c *Cluster) execute(op workload.Op) workload.Answer {
-	now, next := c.nodes[c.leader].read(op.Key), op.Value
-	switch op.F {
-	case history.Read:
-		return workload.Answer{Kind: history.OK, Value: now}
-	case history.CAS:
-		var from history.Value
-		from, next, _ = history.SplitPair(op.Value) // the generator makes only valid ones
-		if !bytes.Equal(from, now) {
-			return workload.Answer{Kind: history.Fail, Error: history.Mismatch, Found: now}
-		}
-	}
-	c.log = append(c.log, entry{op.Key, next})
-	return workload.Answer{Kind: history.OK, Value: op.Value}
-}
-
-func (n *node) read(key string) history.Value {
-	if v, ok := n.data[key]; ok {
-		return v
-	}
-	return history.Nil
 }

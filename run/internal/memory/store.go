@@ -65,7 +65,7 @@ type node struct {
 	away    time.Time // until then it follows no leader
 	applied int       // entries of the log
 	last    time.Time // when it applied the last of them
-	data    map[string]history.Value
+	data    data
 }
 
 func (n *node) works() bool { return n.state == cluster.Running && !n.hangs }
