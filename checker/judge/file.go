@@ -162,7 +162,10 @@ func (i imported) Check(context.Context, *history.History) checker.Check {
 		Name: i.Name(), Verdict: checker.Valid, Message: i.words(stats),
 		Figures: map[string]float64{"events": float64(i.History.Events)},
 	}
-	if !i.showsState() {
+	if i.Undecided != "" {
+		c.Verdict = checker.Unknown
+		c.Message += " " + i.Undecided
+	} else if !i.showsState() {
 		c.Verdict = checker.Vacuous
 		c.Message += " No successful operation shows the state of the system, so nothing was tested" +
 			failures(i.History, func(*history.Operation) bool { return true }) + "."

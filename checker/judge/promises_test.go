@@ -46,27 +46,45 @@ func TestFile_Kafka(t *testing.T) {
 	poll := func(process int, records string) string {
 		return fmt.Sprintf("%d invoke poll [[:poll]]\n%d ok poll [[:poll %s]]\n", process, process, records)
 	}
-	again := func(f string) string { return "1 invoke " + f + " [:a]\n1 ok " + f + " [:a]\n" }
+	again := func(f, keys string) string { return "1 invoke " + f + " " + keys + "\n1 ok " + f + " " + keys + "\n" }
 	aborted := "3 invoke txn [[:send :b 8]]\n3 fail txn [[:send :b 8]]\n"
 	first, other := poll(1, "{:a [[0 1]] :b [[0 1]]}"), poll(2, "{:a [[2 2]]}")
+	all, tail := poll(4, "{:a [[0 1] [2 2] [5 3]] :b [[0 1]]}"), poll(1, "{:a [[5 3]]}")
+	seek, failed := again("assign", "[:a :b] :seek-to-beginning? true"), "1 invoke poll [[:poll]]\n1 fail poll [[:poll]]\n"
 	for name, c := range map[string][2]string{
-		"gaps in the numbers":    {first + poll(1, "{}") + poll(1, "{:a [[2 2] [5 3]]}"), "valid"},
-		"the end is unseen":      {first, "valid"},
-		"skip between polls":     {first + other + poll(1, "{:a [[5 3]]}"), "skipped-record"},
-		"skip after assign":      {first + other + again("assign") + poll(1, "{:a [[5 3]]}"), "valid"},
+		"gaps in the numbers":    {first + poll(1, "{}") + poll(1, "") + poll(1, "{:a [[2 2] [5 3]]}"), "valid"},
+		"the end is unseen":      {first, "unknown"},
+		"the end is lost":        {seek + first + poll(1, "{:a []}"), "lost-write"},
+		"a key is lost":          {seek + poll(1, "{:a [[0 1] [2 2] [5 3]]}") + poll(1, "{}"), "lost-write"},
+		"polled, and then lost":  {all + seek + poll(1, "{}"), "lost-write"},
+		"the beginning is lost":  {all + seek + tail, "skipped-record"},
+		"a slow last consumer":   {seek + poll(1, "{}") + first + poll(1, "{:a [[2 2] [5 3]]}"), "valid"},
+		"the last one stops":     {all + seek + first, "unknown"},
+		"last answers omitted":   {first + poll(2, "{:a [[5 3]]}") + seek + poll(1, ""), "unknown"},
+		"skip between polls":     {first + other + tail, "skipped-record"},
+		"skip in a kept key":     {first + other + again("assign", "[:a :b]") + tail, "skipped-record"},
+		"skip in a new key":      {first + other + again("assign", "[:b]") + again("assign", "[:a]") + tail, "valid"},
 		"repeat":                 {first + first, "out-of-order"},
-		"repeat in a group":      {again("subscribe") + first + first, "valid"},
-		"repeat after an error":  {first + "1 invoke poll [[:poll]]\n1 fail poll [[:poll]]\n" + first, "valid"},
+		"repeat in a group":      {all + again("subscribe", "[:a]") + first + first, "valid"},
+		"repeat after an error":  {all + first + failed + first, "valid"},
 		"passed by all":          {first + poll(2, "{:a [[5 3]]}"), "lost-write"},
 		"two values":             {first + poll(2, "{:b [[0 7]]}"), "offset-conflict"},
 		"aborted":                {aborted + poll(1, "{:b [[0 1] [1 8]]}"), "dirty-read"},
-		"never answered":         {"3 invoke txn [[:send :c 7] [:send :c 8]]\n" + poll(1, "{:c [[0 7] [1 8]]}"), "valid"},
-		"no record was polled":   {poll(1, "{}"), "vacuous"},
+		"never answered":         {all + "3 invoke txn [[:send :c 7] [:send :c 8]]\n" + poll(1, "{:c [[0 7] [1 8]]}"), "valid"},
 		"an operation of others": {"1 invoke read nil\n", `line 3: the model log has no operation "read"`},
 	} {
 		if got := outcome(judgeText(t, edn(sent+c[0]), Options{Model: "log"})); got != c[1] &&
 			!(strings.Contains(c[1], " ") && strings.Contains(got, c[1])) {
 			t.Errorf("%s: %s, want %s", name, got, c[1])
+		}
+	}
+	// Maelstrom's last consumers stop early only if they have caught up. Their keys have another type.
+	for seconds, want := range map[int]string{1: "valid", 10: "unknown"} {
+		text := strings.ReplaceAll(edn(sent+first+again("assign", "[1 2] :seek-to-beginning? true")), "}\n", " :time 0}\n") +
+			strings.ReplaceAll(edn(poll(1, "")), "}\n", fmt.Sprintf(" :time %d000000000}\n", seconds))
+		r, err := judgeText(t, text, Options{Model: "log"})
+		if got := outcome(r, err); got != want || !strings.Contains(HowRead(r), "2 acknowledged records") {
+			t.Errorf("last polls for %d s: %s, want %s", seconds, got, want)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -23,6 +24,14 @@ type assembler struct {
 	colonTexts map[string]*form    // the first form with each text that begins with a colon: a keyword or a string
 	text       []byte              // the file, which the offsets of forms refer to
 	last       int64               // the last :index
+	clients    []history.Process   // for which standIn has made processes
+}
+
+// standIn returns a new process for an operation that overlaps another one of its client. It only
+// serves to pair the events: in the history the operation has its client again.
+func (a *assembler) standIn(client history.Process) history.Process {
+	a.clients = append(a.clients, client)
+	return math.MaxInt64 - history.Process(len(a.clients)-1)
 }
 
 // spelling is how a key is written at one place.
@@ -68,12 +77,12 @@ func (a *assembler) assemble(events []event) (*Import, error) {
 		return nil, err
 	}
 	if _, queue := a.m.op(history.Dequeue); queue == nil {
-		if events, err = expandDrains(joinJournaled(events)); err != nil {
+		if events, err = a.expandDrains(joinJournaled(events)); err != nil {
 			return nil, err
 		}
 	}
 	if a.m.Name == history.ModelLog {
-		if events, err = a.splitKafka(events); err != nil {
+		if events, err = a.splitKafka(events, imported); err != nil {
 			return nil, err
 		}
 	}
@@ -98,6 +107,11 @@ func (a *assembler) assemble(events []event) (*Import, error) {
 		}
 	}
 	a.h.Operations = a.pair.Operations()
+	for i, o := range a.h.Operations {
+		if n := math.MaxInt64 - int64(o.Process); n < int64(len(a.clients)) {
+			a.h.Operations[i].Process = a.clients[n]
+		}
+	}
 	return imported, nil
 }
 

@@ -1,22 +1,20 @@
 package importers
 
-import "schism/history"
+import (
+	"slices"
+
+	"schism/history"
+)
 
 // drain is Jepsen's operation in which one client dequeues until the queue is empty.
 const drain = "drain"
 
-// expandDrains replaces each drain by dequeues, one for each element. Each dequeue gets a process
-// of its own and lasts from the start of the drain to its answer, because its exact time is
-// unknown. The information that the queue was empty at the end is lost. A drain that failed removed
-// nothing. A drain without an answer is an error: it may have removed any number of elements, and
-// our histories cannot express that.
-func expandDrains(events []event) ([]event, error) {
-	last := history.Process(-1)
-	some := false
-	for i := range events {
-		last, some = max(last, events[i].process), some || events[i].f == drain
-	}
-	if !some {
+// expandDrains replaces each drain by dequeues, one for each element. Each dequeue lasts from the
+// start of the drain to its answer, because its exact time is unknown. The information that the
+// queue was empty at the end is lost. A drain that failed removed nothing. A drain without an answer
+// is an error: it may have removed any number of elements, and our histories cannot express that.
+func (a *assembler) expandDrains(events []event) ([]event, error) {
+	if !slices.ContainsFunc(events, func(e event) bool { return e.f == drain }) {
 		return events, nil
 	}
 	var all []event
@@ -48,8 +46,7 @@ func expandDrains(events []event) ([]event, error) {
 			one := e
 			one.f, one.index, one.value = history.Dequeue, -1, nil
 			if e.kind == history.Invoke {
-				last++
-				takers = append(takers, last)
+				takers = append(takers, a.standIn(e.process))
 			} else {
 				one.value = &elements[n]
 			}

@@ -26,8 +26,8 @@ func TestRead_Drain(t *testing.T) {
 	}
 	want := `jepsen-edn, queue: 8 events, 0 of the nemesis, 0 other lines, untimed true, until 0s
 0-1 line 1: 0 enqueue queue 1 -> ok 1
-2-5 line 3: 4 dequeue queue null -> ok 1
-3-6 line 3: 5 dequeue queue null -> ok "b"
+2-5 line 3: 3 dequeue queue null -> ok 1
+3-6 line 3: 3 dequeue queue null -> ok "b"
 4-7 line 4: 0 dequeue queue null -> ok null
 `
 	if transcript(got) != want {

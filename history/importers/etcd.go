@@ -147,8 +147,9 @@ func readEtcd(in io.Reader, m Model) (*Import, error) {
 	for r.number = range all {
 		r.request(&all[r.number])
 	}
-	events, numbers, shared := r.events()
-	imported, err := newAssembler(text, m).assemble(events)
+	a := newAssembler(text, m)
+	events, numbers, shared := r.events(a)
+	imported, err := a.assemble(events)
 	if err != nil {
 		return nil, err
 	}

@@ -21,6 +21,7 @@ type event struct {
 	node    string
 	err     string
 	final   bool // it has :final? true
+	rewinds bool // it has :seek-to-beginning? true
 
 	folded, json bool // see fold
 }
@@ -48,7 +49,7 @@ func (e event) unfold(text []byte) *event {
 
 // fields are the fields of an event that are read. All others are ignored.
 type fields struct {
-	kind, process, f, key, value, time, index, node, err, final *form
+	kind, process, f, key, value, time, index, node, err, final, rewinds *form
 }
 
 // eventOf reads an event from its map. The event does not keep the map in memory.
@@ -110,6 +111,8 @@ func (fs *fields) field(key *form) **form {
 		return &fs.err
 	case "final?":
 		return &fs.final
+	case "seek-to-beginning?":
+		return &fs.rewinds
 	}
 	return nil
 }
@@ -145,9 +148,11 @@ func (fs *fields) event(at int) (event, error) {
 			return e, err
 		}
 	}
-	e.err, e.final = e.reason(fs.err), fs.final != nil && string(fs.final.text) == "true"
+	e.err, e.final, e.rewinds = e.reason(fs.err), fs.final.isTrue(), fs.rewinds.isTrue()
 	return e, nil
 }
+
+func (f *form) isTrue() bool { return f != nil && string(f.text) == "true" }
 
 // count reads an :index or a :time. It returns -1 if the event has none; Jepsen itself also writes
 // -1 in this case.

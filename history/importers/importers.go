@@ -69,6 +69,9 @@ type Import struct {
 	Others int
 	// NotJudged lists what the file has and the history lacks: "3 reads of old revisions".
 	NotJudged []string
+	// Undecided is a sentence on why the history cannot be valid, even if no check finds an anomaly.
+	// It is empty for most files.
+	Undecided string
 
 	lines []int // of each event, by index; nil if each event has its own line, after a header line
 	// operations means that the file has operations, not events. Then lines has their numbers,

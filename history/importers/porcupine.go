@@ -131,8 +131,9 @@ func readPorcupine(in io.Reader, m Model) (*Import, error) {
 	}
 	var imported *Import
 	if err == nil {
-		events, numbers, shared := p.events()
-		if imported, err = newAssembler(text, m).assemble(events); err == nil {
+		a := newAssembler(text, m)
+		events, numbers, shared := p.events(a)
+		if imported, err = a.assemble(events); err == nil {
 			imported.lines, imported.operations, imported.Shared = numbers, true, shared
 		}
 	}
@@ -290,19 +291,18 @@ func (p *porcupineReader) output(f *form, end *event) error {
 // operation for each. As in Porcupine, operations that touch at one time overlap.
 //
 // Many programs give all operations the same ClientId. An operation that is called while another
-// one of its client is open gets a process of its own, and shared is true if that one was
-// answered.
-func (p *porcupineReader) events() (all []event, numbers []int, shared bool) {
+// one of its client is open gets a stand-in, and shared is true if that one was answered.
+func (p *porcupineReader) events(a *assembler) (all []event, numbers []int, shared bool) {
 	type moment struct {
 		at     int64
 		number int
 		ends   bool
 	}
 	moments := make([]moment, 0, 2*len(p.calls))
-	last, until := history.Process(0), int64(math.MinInt64)
+	until := int64(math.MinInt64)
 	for i := range p.calls {
 		moments = append(moments, moment{p.calls[i].time, i, false}, moment{p.ends[i].time, i, true})
-		last, until = max(last, p.calls[i].process), max(until, p.calls[i].time)
+		until = max(until, p.calls[i].time)
 		if p.ends[i].time != math.MaxInt64 {
 			until = max(until, p.ends[i].time)
 		}
@@ -332,8 +332,7 @@ func (p *porcupineReader) events() (all []event, numbers []int, shared bool) {
 		} else {
 			if before, busy := open[e.process]; busy {
 				shared = shared || p.ends[before].kind != history.Info && p.ends[before].time != math.MaxInt64
-				last++
-				e.process = last
+				e.process = a.standIn(e.process)
 			}
 			open[e.process] = m.number
 		}

@@ -1,6 +1,7 @@
 package models_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -42,7 +43,7 @@ func subjects() []subject {
 		return func(l liar) checkertest.Object { return &sum{liar: l, set: set} }
 	}
 	ofLogs := []string{checker.OffsetConflict, checker.SkippedRecord, checker.OutOfOrder, checker.DirtyRead,
-		checker.DuplicateApply}
+		checker.DuplicateApply, checker.LostWrite}
 	return []subject{
 		{"delete", register.Checker{Limits: l}, of(registers(history.Delete)), nil,
 			func(ops []op) bool { return inSomeOrder(ops, "null", stepRegister, inRealTime) }, []string{checker.StaleRead}},
@@ -56,8 +57,8 @@ func subjects() []subject {
 			of(func(l liar) checkertest.Object { return &rows{liar: l, rows: map[string][]int64{}} }), nil,
 			func(ops []op) bool { return inSomeOrder(ops, nil, stepRows, func(_, _ *op) bool { return false }) },
 			[]string{checker.G2, checker.GSingle}},
-		{"log", offsets.Log(l), of(logs(false)), nil, someLogFits, ofLogs},
-		{"watch", offsets.Watch(l), of(logs(true)), nil, someLogFits, ofLogs},
+		{"log", offsets.Log(l), of(logs(false)), pollAtEnd, someLogFits, ofLogs},
+		{"watch", offsets.Watch(l), of(logs(true)), pollAtEnd, someLogFits, ofLogs},
 		{"eventual-counter", eventual.Check(l, false), of(sums(false)), readAtEnd, someAddsFit(false),
 			[]string{checker.LostWrite, checker.DuplicateApply, checker.Diverged}},
 		{"eventual-set", eventual.Check(l, true), of(sums(true)), readAtEnd, someAddsFit(true),
@@ -262,6 +263,12 @@ func (l *log) TakeEffect(o *op) {
 	if !l.happens(o) {
 		return
 	}
+	if n := len(l.records); o.F == history.Delete && (n == 0 || history.IsNil(l.records[n-1].Value)) {
+		if l.lies() { // it answers that it changed nothing, and has an event
+			l.records = append(l.records, history.Record{Offset: 2 * int64(n)})
+		}
+		return
+	}
 	if o.F != history.Poll {
 		r := history.Record{Offset: 2 * int64(len(l.records)), Value: o.Input}
 		if l.records = append(l.records, r); l.lies() && l.r.IntN(4) == 0 {
@@ -284,46 +291,66 @@ func (l *log) TakeEffect(o *op) {
 	answer(o, history.JoinRecords(got))
 }
 
-// someLogFits builds the shortest log that has all records, and replays every operation on it.
+// pollAtEnd lets a last consumer read the log until it gets nothing. A lie has lost the end.
+func pollAtEnd(r *rand.Rand, _ shape, object checkertest.Object, ops []op) []op {
+	l := object.(*log)
+	if l.lies() {
+		l.records = l.records[:r.IntN(len(l.records)+1)]
+	}
+	poll := func(from int, got []history.Record) {
+		at := 2 * int64(len(ops))
+		ops = append(ops, op{F: history.Poll, Key: "x", Input: history.Int(2 * int64(from)), Outcome: history.OK,
+			Output: history.JoinRecords(got), Call: at, Return: at + 1, Rare: &history.Rare{Name: history.Final}})
+	}
+	poll(0, l.records)
+	poll(len(l.records), nil)
+	return ops
+}
+
+// someLogFits builds the shortest log that has all records. Every answer must fit it, and the
+// changes must be able to make it.
 func someLogFits(ops []op) bool {
-	log, spare := make(map[int64]string), make(map[string]int)
+	values, shown := make(map[int64]string), make(map[int64]int64) // shown: when an answer first had the offset
 	for _, o := range ops {
 		records, _ := history.SplitRecords(o.Output)
-		if o.F != history.Poll && o.Outcome != history.Fail {
-			spare[history.Text(o.Input)]++
-		}
-		if o.F != history.Poll && o.Outcome == history.OK {
+		if o.F != history.Poll && !history.IsNil(o.Output) {
 			records = []history.Record{{Offset: number(o.Output), Value: o.Input}}
 		}
 		for _, r := range records {
-			log[r.Offset] = history.Text(r.Value)
+			values[r.Offset], shown[r.Offset] = history.Text(r.Value), min(o.Return, cmp.Or(shown[r.Offset], o.Return))
 		}
 	}
-	for _, value := range log {
-		if spare[value]--; spare[value] < 0 {
-			return false
-		}
-	}
-	for i, o := range ops {
+	offsets := slices.Sorted(maps.Keys(values))
+	for _, o := range ops {
 		var want []history.Record
 		got, _ := history.SplitRecords(o.Output)
-		for _, offset := range slices.Sorted(maps.Keys(log)) {
-			if offset >= number(o.Input) && len(want) < len(got) {
-				want = append(want, history.Record{Offset: offset, Value: history.Value(log[offset])})
+		for _, offset := range offsets {
+			if offset >= number(o.Input) && (len(want) < len(got) || o.Name() == history.Final) {
+				want = append(want, history.Record{Offset: offset, Value: history.Value(values[offset])})
 			}
 		}
-		goesBack := slices.ContainsFunc(ops[:i], func(b op) bool {
-			return b.F != history.Poll && b.Outcome == history.OK &&
-				(number(b.Output) == number(o.Output) || b.Process == o.Process && number(b.Output) > number(o.Output))
-		})
-		switch {
-		case o.Outcome != history.OK:
-		case o.F == history.Poll && string(history.JoinRecords(want)) != string(o.Output),
-			o.F != history.Poll && (goesBack || log[number(o.Output)] != history.Text(o.Input)):
+		if o.F == history.Poll && o.Outcome == history.OK && string(history.JoinRecords(want)) != string(o.Output) {
 			return false
 		}
 	}
-	return true
+	// makes tries each change for the next offset, at the earliest time. No acknowledged one may be left.
+	var makes func(offsets []int64, left []op, now int64) bool
+	makes = func(offsets []int64, left []op, now int64) bool {
+		if len(offsets) == 0 {
+			return !slices.ContainsFunc(left, func(o op) bool { return o.Outcome == history.OK })
+		}
+		for i, o := range left {
+			at, numbered := max(now, o.Call), o.Outcome == history.Info || number(o.Output) == offsets[0]
+			if numbered && history.Text(o.Input) == values[offsets[0]] && at < shown[offsets[0]] &&
+				makes(offsets[1:], slices.Delete(slices.Clone(left), i, i+1), at) {
+				return true
+			}
+		}
+		return false
+	}
+	return makes(offsets, slices.DeleteFunc(slices.Clone(ops), func(o op) bool {
+		return o.F == history.Poll || o.Outcome == history.Fail || o.Outcome == history.OK && history.IsNil(o.Output)
+	}), 0)
 }
 
 // sum is a counter or a set. Its reads show anything until the end.

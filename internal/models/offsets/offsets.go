@@ -3,7 +3,9 @@
 //
 // Numbers may have gaps. So a consumer skips a record only if that record is known: its change was
 // acknowledged with this number, or some consumer got it. A record after the last one that a
-// consumer got may still come. It is lost only if a final read does not get it.
+// consumer got may still come. It is lost only if the final reads do not get it.
+//
+// Numbers follow real time: a change gets a higher one than any that was shown before it began.
 package offsets
 
 import (
@@ -31,7 +33,7 @@ func promise(l checker.Limits, number string) checker.Checker {
 		Judge: func(k *checker.Key) ([]*engine.Finding, string) {
 			s := &stream{number: number, records: make(map[int64]*record), values: make(map[string]*value)}
 			if err := s.judge(k.Ops); err != nil {
-				return nil, err.Error()
+				return s.found, err.Error()
 			}
 			return s.found, ""
 		},
@@ -55,17 +57,25 @@ type stream struct {
 // record is what is known about one offset.
 type record struct {
 	history.Record
-	acked, polled *history.Operation // the change that got this offset, and the first read that showed it
+	acked  *history.Operation // the change that got this offset
+	polled *history.Operation // of the reads that showed it, the one that ended first
 }
 
-func (r *record) witness() *history.Operation { return cmp.Or(r.acked, r.polled) }
+// witness returns the operation that showed the record first.
+func (r *record) witness() *history.Operation {
+	if r.acked == nil || r.polled != nil && r.polled.Return < r.acked.Return {
+		return r.polled
+	}
+	return r.acked
+}
 
 // value is what is known about one value. That of all deletes is nil.
 type value struct {
-	changes int                // that may have stored it
-	failed  *history.Operation // a change that certainly did not
-	records int
-	first   *record
+	changes    int                  // that may have stored it
+	unnumbered []*history.Operation // those of them whose offset is unknown, in the order of their calls
+	failed     *history.Operation   // a change that certainly did not
+	records    int
+	first      *record
 }
 
 func (s *stream) value(v history.Value) *value {
@@ -78,19 +88,25 @@ func (s *stream) value(v history.Value) *value {
 	return known
 }
 
-// judge returns an error for an operation that it cannot parse.
+// judge returns an error if the key is undecided.
 func (s *stream) judge(ops []*history.Operation) error {
 	var changes, reads []*history.Operation
 	for _, o := range ops {
-		switch reading := history.TraitsOf(o.F).Reads; {
-		case reading && o.Outcome == history.OK:
-			reads = append(reads, o)
-		case reading:
-		case o.Outcome == history.Fail:
-			s.value(o.Input).failed = o
-		default:
-			s.value(o.Input).changes++
+		if history.TraitsOf(o.F).Reads {
+			if o.Outcome == history.OK {
+				reads = append(reads, o)
+			}
+			continue
+		}
+		switch v := s.value(o.Input); {
+		case o.Outcome == history.Fail || deletedNothing(o):
+			v.failed = o
+		case o.Outcome == history.OK && !history.IsNil(o.Output):
+			v.changes++
 			changes = append(changes, o)
+		default:
+			v.changes++
+			v.unnumbered = append(v.unnumbered, o)
 		}
 	}
 	if err := s.acknowledged(changes); err != nil {
@@ -101,8 +117,15 @@ func (s *stream) judge(ops []*history.Operation) error {
 	}
 	s.offsets = slices.Sorted(maps.Keys(s.records))
 	_ = each(reads, s.checkOrder) // they were parsed before
-	s.checkLosses(reads)
-	return nil
+	s.checkTimes()
+	s.checkPassed(ops)
+	return s.checkFinal(reads)
+}
+
+// deletedNothing reports whether a delete answered that it changed nothing. After a retry that
+// answer says nothing about the earlier attempts.
+func deletedNothing(o *history.Operation) bool {
+	return o.F == history.Delete && o.Outcome == history.OK && history.IsNil(o.Output) && o.Attempts() < 2
 }
 
 // poll is a read that succeeded.
@@ -133,13 +156,10 @@ func each(reads []*history.Operation, do func(poll)) error {
 	return nil
 }
 
-// acknowledged notes the offsets that changes got. A change may have none: a delete of nothing.
+// acknowledged notes the offsets that changes got.
 func (s *stream) acknowledged(changes []*history.Operation) error {
 	last := make(map[history.Process]record)
 	for _, o := range changes {
-		if o.Outcome != history.OK || history.IsNil(o.Output) {
-			continue
-		}
 		offset, err := history.Whole(o.Output)
 		if err != nil {
 			return fmt.Errorf("event %d: %w", o.Call, err)
@@ -152,7 +172,7 @@ func (s *stream) acknowledged(changes []*history.Operation) error {
 			}, o, other)
 		}
 		known.acked = o
-		if before, known := last[o.Process]; known && before.Offset > offset {
+		if before, known := last[o.Process]; known && before.Offset > offset { // in one transaction, too
 			s.found.Add(checker.OutOfOrder, "the changes of one client keep their order.", func() string {
 				return s.show(now.Record, o) + ", although before that " + s.show(before.Record, before.acked)
 			}, o, before.acked)
@@ -164,7 +184,8 @@ func (s *stream) acknowledged(changes []*history.Operation) error {
 
 func (s *stream) noteRecords(p poll) {
 	for _, r := range p.records {
-		if known := s.note(r, p.Operation); known.polled == nil {
+		known := s.note(r, p.Operation)
+		if known.polled == nil || p.Return < known.polled.Return {
 			known.polled = p.Operation
 		}
 	}
@@ -190,8 +211,11 @@ func (s *stream) note(r history.Record, by *history.Operation) *record {
 	switch v.records++; {
 	case v.changes == 0:
 		s.found.Add(checker.DirtyRead, "no operation can have stored this value.", func() string {
-			if v.failed == nil {
+			switch {
+			case v.failed == nil:
 				return s.show(r, by) + ", which no client sent"
+			case v.failed.Outcome == history.OK:
+				return s.show(r, by) + ", although " + engine.ShowAt(v.failed) + " answered that it changed nothing"
 			}
 			return s.show(r, by) + ", although " + checker.ShowRefused(v.failed, by)
 		}, by, v.failed)
@@ -230,19 +254,50 @@ func (s *stream) checkOrder(p poll) {
 	}
 }
 
-// checkLosses finds an acknowledged record that no consumer got. This is a loss if the last final
-// read does not get it either, or if consumers that begin where the system says have passed it.
-func (s *stream) checkLosses(reads []*history.Operation) {
-	var final *history.Operation
-	unplaced := false
-	for _, o := range reads {
-		if unplaced = unplaced || history.IsNil(o.Input); o.Name() == history.Final {
-			final = o
+// checkTimes finds a change that began after its own record, or a later one, had been shown. A
+// record without an acknowledgement gets the earliest change that is left with its value.
+func (s *stream) checkTimes() {
+	changes := make([]*history.Operation, len(s.offsets)) // of each record; nil: note has reported it
+	for i, offset := range s.offsets {
+		r := s.records[offset]
+		changes[i] = r.acked
+		if v := s.value(r.Value); r.acked == nil && len(v.unnumbered) > 0 {
+			changes[i], v.unnumbered = v.unnumbered[0], v.unnumbered[1:]
 		}
 	}
-	var end poll
-	if final != nil {
-		end, _ = parse(final) // it was parsed before
+	var first *record // of those from this offset on, the one that was shown first
+	for i, change := range slices.Backward(changes) {
+		r := s.records[s.offsets[i]]
+		if first == nil || r.witness().Return <= first.witness().Return {
+			first = r
+		}
+		early := func() string {
+			return s.show(first.Record, first.witness()) + " before " + engine.ShowAt(change) + " began"
+		}
+		switch {
+		case change == nil || change.Call < first.witness().Return:
+		case first == r:
+			s.found.Add(checker.DirtyRead, "no operation can have stored this record yet.", early, r.polled, change)
+		default:
+			shown := cmp.Or(r.acked, r.polled)
+			s.found.Add(checker.OutOfOrder, "a change gets a higher "+s.number+" than any that was shown before it began.",
+				func() string { return s.show(r.Record, shown) + ", although " + early() }, shown, change, first.witness())
+		}
+	}
+}
+
+// checkPassed finds an acknowledged record that no consumer got, although one got a later record.
+// That is a loss if consumers begin where the system says, unless a final read has no answer.
+func (s *stream) checkPassed(ops []*history.Operation) {
+	unplaced := false
+	for _, o := range ops {
+		switch {
+		case !history.TraitsOf(o.F).Reads || !history.IsNil(o.Input):
+		case o.Outcome == history.OK:
+			unplaced = true
+		case o.Name() == history.Final:
+			return
+		}
 	}
 	var later *record // the next one that a consumer got
 	for _, offset := range slices.Backward(s.offsets) {
@@ -253,12 +308,53 @@ func (s *stream) checkLosses(reads []*history.Operation) {
 			s.found.Add(checker.LostWrite, "consumers have passed this record, and none got it.", func() string {
 				return s.show(r.Record, r.acked) + ", but no consumer got it, although " + s.show(later.Record, later.polled)
 			}, later.polled, r.acked)
-		case end.placed && len(end.records) == 0 && end.from <= offset && r.acked.Return < end.Call:
-			s.found.Add(checker.LostWrite, "after all faults, a consumer waited for this record in vain.", func() string {
-				return s.show(r.Record, r.acked) + ", but at the end " + engine.ShowAt(final) + " got nothing"
-			}, final, r.acked)
 		}
 	}
+}
+
+// checkFinal finds a known record that the final reads of a node do not reach. It is lost if the
+// last of them got nothing. A read may return only a part, so otherwise the key is undecided.
+func (s *stream) checkFinal(reads []*history.Operation) error {
+	var final *history.Operation
+	last, reached := make(map[string]poll), make(map[string]int64) // by node
+	for _, o := range reads {
+		if o.Name() != history.Final {
+			continue
+		}
+		p, _ := parse(o) // it was parsed before
+		next := p.from
+		if n := len(p.records); n > 0 {
+			next = p.records[n-1].Offset + 1
+		}
+		final, last[o.Node], reached[o.Node] = o, p, max(reached[o.Node], next)
+	}
+	if final == nil {
+		return nil
+	}
+	for _, node := range slices.Sorted(maps.Keys(last)) {
+		end := last[node]
+		if r := s.knownFrom(reached[node], end.Operation); r != nil && end.placed && len(end.records) == 0 {
+			shown := r.witness()
+			s.found.Add(checker.LostWrite, "after all faults, a consumer waited for this record in vain.", func() string {
+				return s.show(r.Record, shown) + ", but at the end " + engine.ShowAt(end.Operation) + " got nothing"
+			}, end.Operation, shown)
+		}
+	}
+	if r := s.knownFrom(slices.Max(slices.Collect(maps.Values(reached))), final); r != nil {
+		return fmt.Errorf("its final reads stop before %s %d", s.number, r.Offset)
+	}
+	return nil
+}
+
+// knownFrom returns the first record from an offset on that was shown before a read began, or nil.
+func (s *stream) knownFrom(offset int64, read *history.Operation) *record {
+	at, _ := slices.BinarySearch(s.offsets, offset)
+	for _, offset := range s.offsets[at:] {
+		if r := s.records[offset]; r.witness().Return < read.Call {
+			return r
+		}
+	}
+	return nil
 }
 
 // show says how an operation showed a record.
