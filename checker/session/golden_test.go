@@ -175,7 +175,7 @@ func TestUndecided(t *testing.T) {
 		history, want string
 	}{
 		"a value twice":      {false, "c1 write 1\nc2 write 1", "event 10 writes 1 again"},
-		"nil":                {false, "c1 write null\nc1 read null", "event 0 writes nil again"},
+		"nil":                {false, "c1 write null\nc1 read null", "event 0 writes the initial value nil"},
 		"an append twice":    {true, "c1 append 1\nc2 append 1", "event 10 appends 1 again"},
 		"no list":            {true, "c1 append 1\nc2 read 1", "event 10: 1 is not a list"},
 		"another operation":  {false, "c1 dequeue 1", `event 0 invokes "dequeue"`},

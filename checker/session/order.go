@@ -45,6 +45,12 @@ func (o *order) add(a, b int32, by *witness) (path []edge, contradicts bool) {
 	return nil, false
 }
 
+// isOlder reports whether the statements say that a is older than b.
+func (o *order) isOlder(a, b int32) bool {
+	_, reached := o.reach(a, b)
+	return reached
+}
+
 // reach returns all versions that are newer than from, and from itself, if they are placed before
 // to. cycle says that to is newer than from.
 func (o *order) reach(from, to int32) (found []int32, cycle bool) {

@@ -3,11 +3,11 @@ package session
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/models/unique"
 )
 
 // witness is the reason why one version is older than another: two operations of one session, in
@@ -22,13 +22,14 @@ type place struct {
 	version int32
 	op      *history.Operation // that showed or wrote it
 	own     bool               // the session wrote it itself
+	left    *history.Operation // a cas that has not found it since then, and so has seen a newer one
 }
 
 // register is the state of the check of one key. Version 0 is the initial value.
 type register struct {
 	key      *checker.Key
 	versions map[string]int32 // by the text of the value
-	written  []bool           // by version: its write has begun
+	latest   int32            // the writes of the versions up to this one have begun
 	order    order
 	at       map[history.Process]place
 	found    []*finding
@@ -60,13 +61,10 @@ type register struct {
 // read, because the value of a write is new. A write that took effect too late shows only in reads
 // of a register, and in the order of a list.
 func registers(ctx context.Context, k *checker.Key) ([]*finding, string) {
-	r := &register{key: k, versions: map[string]int32{string(k.Initial): 0}, written: []bool{true},
-		at: make(map[history.Process]place)}
+	r := &register{key: k, versions: map[string]int32{string(k.Initial): 0}, at: make(map[history.Process]place)}
 	if r.assignVersions(); r.problem != "" {
 		return nil, r.problem
 	}
-	r.written = make([]bool, len(r.versions))
-	r.written[0] = true
 	r.order.grow(len(r.versions))
 	for i, m := range moments(k.Ops) {
 		if i%1024 == 0 && ctx.Err() != nil {
@@ -95,8 +93,7 @@ func (r *register) assignVersions() {
 		}
 		text := history.Text(v)
 		if _, twice := r.versions[text]; twice {
-			r.problem = fmt.Sprintf("event %d writes %s again: the check needs unique values",
-				o.Call, checker.ShowValue(v))
+			r.problem = unique.Repeats(r.key, o, v)
 			return
 		}
 		r.versions[text] = int32(len(r.versions))
@@ -110,7 +107,7 @@ func (r *register) call(o *history.Operation) {
 		return
 	}
 	v := r.versions[history.Text(value)]
-	r.written[v] = true
+	r.latest = v
 	if last, known := r.at[o.Process]; known && last.version != 0 {
 		r.order.add(last.version, v, &witness{last.op, o, false})
 	}
@@ -124,7 +121,7 @@ func (r *register) call(o *history.Operation) {
 		return // the session is over
 	}
 	if o.F == history.Write || o.F == history.Delete {
-		r.at[o.Process] = place{v, o, true}
+		r.at[o.Process] = place{version: v, op: o, own: true}
 	}
 }
 
@@ -138,21 +135,28 @@ func (r *register) answer(o *history.Operation) {
 	if saw {
 		r.see(o, value)
 	}
+	if expected, missed := unique.Missed(o); missed {
+		r.miss(o, expected)
+	}
 	if to, writes, _ := checker.Written(o); writes && o.F == history.CAS && o.Outcome == history.OK {
-		r.at[o.Process] = place{r.versions[history.Text(to)], o, true}
+		r.at[o.Process] = place{version: r.versions[history.Text(to)], op: o, own: true}
 	}
 }
 
 func (r *register) see(o *history.Operation, value history.Value) {
 	v, known := r.versions[history.Text(value)]
-	if !known || !r.written[v] {
+	if !known || v > r.latest {
 		r.found = append(r.found, &finding{name: checker.DirtyRead, focus: o, saw: checker.ShowValue(value)})
 		return
 	}
 	last, began := r.at[o.Process]
 	if !began {
-		r.at[o.Process] = place{v, o, false}
+		r.at[o.Process] = place{version: v, op: o}
 		return
+	}
+	if last.version == v && last.left != nil {
+		r.found = append(r.found, &finding{name: checker.MonotonicReads, focus: o, before: last.left, missed: true,
+			saw: checker.ShowValue(value), proof: []*history.Operation{last.op}})
 	}
 	if last.version == v {
 		return // a value that the session wrote stays its own
@@ -166,7 +170,32 @@ func (r *register) see(o *history.Operation, value history.Value) {
 		r.found = append(r.found, r.wentBack(o, last, value, path))
 		return
 	}
-	r.at[o.Process] = place{v, o, false}
+	r.at[o.Process] = place{version: v, op: o}
+}
+
+// miss notes a cas that did not find the newest version of its session. It has seen a newer one,
+// but which one is unknown. So this only checks that there can be one.
+func (r *register) miss(o *history.Operation, expected history.Value) {
+	last := r.at[o.Process]
+	v, known := r.versions[history.Text(expected)]
+	if !known || v != last.version || last.left != nil {
+		return
+	}
+	const most = 64 // of the latest versions are tried
+	for w := r.latest; w > 0; w-- {
+		if w == r.latest-most || w != v && !r.order.isOlder(w, v) {
+			last.left = o
+			r.at[o.Process] = last
+			return
+		}
+	}
+	f := &finding{name: checker.MonotonicReads, focus: o, before: last.op, missed: true, known: checker.ShowValue(expected)}
+	if last.own {
+		f.name = checker.ReadYourWrites
+	} else if last.op == nil {
+		f.name = checker.DirtyRead
+	}
+	r.found = append(r.found, f)
 }
 
 // wentBack is the finding for a session that read an older version than it knew.

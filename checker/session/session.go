@@ -75,6 +75,7 @@ type finding struct {
 	before     *history.Operation
 	known, saw string
 	list       bool                 // the key is a list
+	missed     bool                 // focus is a cas that did not find known, or before one that did not find saw
 	since      string               // why known is newer than saw; empty if that needs no reason
 	proof      []*history.Operation // the operations that prove it, in any order
 }

@@ -17,6 +17,14 @@ func (f *finding) message(key string) string {
 		text = fmt.Sprintf("%s: client %v's cas found %s = %s%s at %s", title, f.focus.Process, checker.ShowKey(key), f.saw,
 			checker.ShowPlace("at", f.focus), checker.ShowTime(f.focus.CallTime))
 	}
+	switch {
+	case f.missed && f.saw != "":
+		return fmt.Sprintf("%s, although its own cas had no longer found %s, %s.", text, f.saw, earlier(f.before, f.focus))
+	case f.missed:
+		return fmt.Sprintf("%s: client %v's cas did not find %s = %s%s at %s, although that was its newest value, and "+
+			"no write of a newer one had begun.", title, f.focus.Process, checker.ShowKey(key), f.known,
+			checker.ShowPlace("at", f.focus), checker.ShowTime(f.focus.CallTime))
+	}
 	switch f.name {
 	case checker.DirtyRead:
 		return text + ", although no write that could explain this had begun by then."
@@ -43,6 +51,9 @@ func earlier(before, after *history.Operation) string {
 
 // reason says why no order of the versions explains the finding.
 func (f *finding) reason(key string) string {
+	if f.missed {
+		return "A cas that does not find the newest value of its session must have seen a newer one."
+	}
 	switch f.name {
 	case checker.DirtyRead:
 		return "A read can return a value only after a write of it has begun."

@@ -3,12 +3,12 @@ package staleness
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"sort"
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/models/unique"
 )
 
 // timeline has the acknowledged writes of a key, each with a place, and its reads. Each read has
@@ -117,8 +117,7 @@ func registers(k *checker.Key) (*timeline, string) {
 		if writes && o.Outcome != history.Fail {
 			text := history.Text(value)
 			if _, again := written[text]; again {
-				return nil, fmt.Sprintf("event %d writes %s again: the check needs unique values",
-					o.Call, checker.ShowValue(value))
+				return nil, unique.Repeats(k, o, value)
 			}
 			written[text] = o
 			if o.Outcome == history.OK {

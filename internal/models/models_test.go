@@ -83,17 +83,18 @@ func BenchmarkMillion(b *testing.B) {
 }
 
 // inSomeOrder reports whether the operations fit an order. Those with an unknown outcome may be
-// left out, and failed ones are. must says that a must come before b.
+// left out, and failed ones are, except for a mismatch. must says that a must come before b.
 func inSomeOrder[S any](
 	ops []history.Operation, state S, step func(S, *history.Operation) (S, bool), must func(a, b *history.Operation) bool,
 ) bool {
-	if !slices.ContainsFunc(ops, func(o history.Operation) bool { return o.Outcome == history.OK }) {
+	counts := func(o history.Operation) bool { return o.Outcome == history.OK || o.Error == history.Mismatch }
+	if !slices.ContainsFunc(ops, counts) {
 		return true
 	}
 	for i := range ops {
 		o := &ops[i]
-		blocked := slices.ContainsFunc(ops, func(a history.Operation) bool { return a.Outcome == history.OK && must(&a, o) })
-		if o.Outcome == history.Fail || blocked {
+		blocked := slices.ContainsFunc(ops, func(a history.Operation) bool { return counts(a) && must(&a, o) })
+		if o.Outcome == history.Fail && !counts(*o) || blocked {
 			continue
 		}
 		if next, ok := step(state, o); ok && inSomeOrder(slices.Delete(slices.Clone(ops), i, i+1), next, step, must) {

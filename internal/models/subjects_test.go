@@ -112,7 +112,7 @@ func (g *registers) TakeEffect(o *op) {
 	case string(from) == string(now):
 		g.past[o.Key] = append(g.past[o.Key], to)
 	case o.Outcome == history.OK:
-		o.Outcome = history.Fail
+		o.Outcome, o.Error = history.Fail, history.Mismatch
 	}
 }
 
@@ -122,13 +122,16 @@ func stepRegister(held string, o *op) (string, bool) {
 		return held, held == history.Text(o.Output)
 	case history.CAS:
 		from, to, _ := history.SplitPair(o.Input)
+		if o.Error == history.Mismatch {
+			return held, held != string(from)
+		}
 		return string(to), held == string(from)
 	}
 	return history.Text(o.Input), true
 }
 
 func asInZooKeeper(a, b *op) bool {
-	return inRealTime(a, b) && (a.Process == b.Process || b.F != history.Read)
+	return inRealTime(a, b) && (a.Process == b.Process || b.F != history.Read && b.Error != history.Mismatch)
 }
 
 // table has a bit for each row. A lie changes one for the moment.
@@ -299,11 +302,11 @@ func pollAtEnd(r *rand.Rand, _ shape, object checkertest.Object, ops []op) []op 
 	}
 	poll := func(from int, got []history.Record) {
 		at := 2 * int64(len(ops))
-		ops = append(ops, op{F: history.Poll, Key: "x", Input: history.Int(2 * int64(from)), Outcome: history.OK,
+		ops = append(ops, op{F: history.Poll, Key: "x", Input: history.Int(int64(from)), Outcome: history.OK,
 			Output: history.JoinRecords(got), Call: at, Return: at + 1, Rare: &history.Rare{Name: history.Final}})
 	}
 	poll(0, l.records)
-	poll(len(l.records), nil)
+	poll(max(0, 2*len(l.records)-1), nil)
 	return ops
 }
 
@@ -374,6 +377,9 @@ func (s *sum) TakeEffect(o *op) {
 	if s.happens(o) && o.F == history.Add {
 		s.added = append(s.added, number(o.Input))
 	}
+	if o.F == history.Read && !s.set {
+		answer(o, history.Int(-1000))
+	}
 }
 
 func total(set bool, added []int64) history.Value {
@@ -394,6 +400,9 @@ func readAtEnd(r *rand.Rand, _ shape, object checkertest.Object, ops []op) []op 
 		if len(added) > 0 && s.lies() {
 			i := r.IntN(len(added))
 			added = slices.Delete(slices.Clone(added), i, i+1)
+			if !s.set && r.IntN(3) == 0 {
+				added = append(slices.Clone(s.added), s.added[i])
+			}
 		}
 		ops = append(ops, op{Process: client, F: history.Read, Key: "x", Outcome: history.OK, Output: total(s.set, added),
 			Call: at, Return: at + 1, Rare: &history.Rare{Name: history.Final}})
@@ -401,22 +410,28 @@ func readAtEnd(r *rand.Rand, _ shape, object checkertest.Object, ops []op) []op 
 	return ops
 }
 
-// someAddsFit tries each choice of the adds without an answer.
+// someAddsFit tries each choice of the adds without an answer: for the first final read, and with
+// further ones for the second.
 func someAddsFit(set bool) func([]op) bool {
 	return func(ops []op) bool {
-		for choice := range 1 << (len(ops) - 2) {
-			var added []int64
-			for i, o := range ops {
-				if o.F == history.Add && (o.Outcome == history.OK || o.Outcome == history.Info && choice>>i&1 == 1) {
-					added = append(added, number(o.Input))
+		choices := func(read op) (all []int) {
+			for choice := range 1 << (len(ops) - 2) {
+				var added []int64
+				for i, o := range ops {
+					if o.F == history.Add && (o.Outcome == history.OK || o.Outcome == history.Info && choice>>i&1 == 1) {
+						added = append(added, number(o.Input))
+					}
+				}
+				if string(total(set, added)) == string(read.Output) {
+					all = append(all, choice)
 				}
 			}
-			if want := string(total(set, added)); want == string(ops[len(ops)-1].Output) &&
-				want == string(ops[len(ops)-2].Output) {
-				return true
-			}
+			return all
 		}
-		return false
+		later := choices(ops[len(ops)-1])
+		return slices.ContainsFunc(choices(ops[len(ops)-2]), func(first int) bool {
+			return slices.ContainsFunc(later, func(second int) bool { return first&^second == 0 })
+		})
 	}
 }
 

@@ -1,13 +1,12 @@
 // Package eventual judges counters and sets that only promise to agree at the end. Reads may show
 // anything until then. The final reads must agree, and have every acknowledged add. An add without
-// an answer may count or not.
+// an answer may count or not. It may also take effect between two final reads.
 package eventual
 
 import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math/big"
 	"slices"
 
 	"schism/checker"
@@ -29,104 +28,114 @@ func isFinal(o *history.Operation) bool { return o.F == history.Read && o.Name()
 // object is a counter or a set after all its adds.
 type object interface {
 	add(*history.Operation) error
-	// check adds what is wrong with a final read. It returns its value in a unique spelling.
-	check(read *history.Operation, found *engine.Findings) (string, error)
+	// check adds what is wrong with a final read.
+	check(read *history.Operation, found *engine.Findings) error
+	// value returns what a read showed, in a unique spelling.
+	value(read *history.Operation) string
+	// grows reports whether adds without an answer can lead from one final read to the other.
+	grows(from, to *history.Operation) (bool, error)
 }
 
+// reader names the node of a read, or else its client.
+func reader(o *history.Operation) string { return cmp.Or(o.Node, o.Process.String()) }
+
 func judge(k *checker.Key, sets bool) (found engine.Findings, undecided string) {
-	var state object = &counter{sums: big.NewInt(1)}
+	var state object = newCounter()
 	if sets {
 		state = &set{adds: make(map[string]*history.Operation)}
 	}
-	last := make(map[string]*history.Operation) // the last final read of each node, or else of each client
-	ended := int64(-1)                          // when the last add did
+	ended := int64(-1) // when the last add did
 	for _, o := range k.Ops {
-		if o.F != history.Read {
-			if err := state.add(o); err != nil {
-				return nil, fmt.Sprintf("event %d: %v", o.Call, err)
-			}
-			ended = max(ended, o.Call, o.Return)
-		} else if isFinal(o) && o.Outcome == history.OK {
-			last[cmp.Or(o.Node, o.Process.String())] = o
+		if o.F == history.Read {
+			continue
 		}
+		if err := state.add(o); err != nil {
+			return nil, fmt.Sprintf("event %d: %v", o.Call, err)
+		}
+		ended = max(ended, o.Call, o.Return)
 	}
-	reads := slices.SortedFunc(maps.Values(last), func(a, b *history.Operation) int { return int(a.Call - b.Call) })
-	switch {
-	case len(reads) == 0:
+	var final []finalRead
+	steady := make(map[string]finalRead) // by reader: its last read after all adds
+	early := make(map[string]bool)       // the readers whose last final read began before that
+	for _, o := range k.Ops {
+		if o.F != history.Read || o.Outcome != history.OK {
+			continue
+		}
+		if isFinal(o) {
+			early[reader(o)] = o.Call < ended
+		}
+		if o.Call < ended {
+			continue
+		}
+		read := finalRead{o, state.value(o), o}
+		if before, known := steady[reader(o)]; known && before.value == read.value {
+			read.since = before.since
+		}
+		steady[reader(o)] = read
+		if !isFinal(o) {
+			continue
+		}
+		if err := state.check(o, &found); err != nil {
+			return found, fmt.Sprintf("event %d: %v", o.Call, err)
+		}
+		final = append(final, read)
+	}
+	switch err := compare(state, final, &found); {
+	case err != nil:
+		return found, err.Error()
+	case len(early) == 0:
 		return nil, "it has no final read"
-	case reads[0].Call < ended:
-		return nil, "a final read began before the last add had ended"
-	}
-	values := make([]string, len(reads))
-	for i, read := range reads {
-		var err error
-		if values[i], err = state.check(read, &found); err != nil {
-			return found, fmt.Sprintf("event %d: %v", read.Call, err)
-		}
-		if values[i] != values[0] {
-			found.Add(checker.Diverged, "at the end all reads show the same.", func() string {
-				here, there := checker.ShowApart(read.Output, reads[0].Output)
-				return fmt.Sprintf("at the end %s returned %s, but %s returned %s", engine.ShowAt(read), here,
-					engine.ShowAt(reads[0]), there)
-			}, read, reads[0])
-		}
+	case slices.Contains(slices.Collect(maps.Values(early)), true):
+		return found, "a final read began before the last add had ended"
 	}
 	return found, ""
 }
 
-func returned(read *history.Operation) string {
-	return "at the end " + engine.ShowAt(read) + " returned " + checker.ShowValue(read.Output)
+// finalRead is a read with its value.
+type finalRead struct {
+	*history.Operation
+	value string
+	since *history.Operation // the first of the reads in a row that showed this value to its reader
 }
 
-// counter knows the sums that a counter may have: least + i for each bit i of sums.
-type counter struct {
-	least int64
-	sums  *big.Int
-	last  *history.Operation // acknowledged add
-}
-
-// Limits for an amount, and for the difference of the least and the greatest sum.
-const mostAmount, mostOpen = 1 << 32, 1 << 24
-
-func (c *counter) add(o *history.Operation) error {
-	n, err := history.Whole(o.Input)
-	switch size := max(n, -n); {
-	case err != nil:
-		return err
-	case n > mostAmount || n < -mostAmount:
-		return fmt.Errorf("the amount %d is beyond the limit of %d", n, mostAmount)
-	case o.Outcome == history.OK:
-		c.least, c.last = c.least+n, o
-	case o.Outcome == history.Info && int64(c.sums.BitLen())+size > mostOpen:
-		return fmt.Errorf("the adds without an answer amount to more than %d", mostOpen)
-	case o.Outcome == history.Info:
-		c.least += min(n, 0)
-		c.sums.Or(c.sums, new(big.Int).Lsh(c.sums, uint(size)))
+// compare finds two final reads whose difference no late add explains. The read without that add
+// must have begun before the other reader showed it.
+func compare(state object, reads []finalRead, found *engine.Findings) error {
+	late := func(from, to finalRead) (bool, error) {
+		if to.since.Return < from.Call {
+			return false, nil
+		}
+		return state.grows(from.Operation, to.Operation)
+	}
+	for i, b := range reads {
+		for _, a := range reads[:i] {
+			if a.value == b.value {
+				continue
+			}
+			explained, err := late(a, b)
+			if !explained && err == nil {
+				explained, err = late(b, a)
+			}
+			if err != nil {
+				return err
+			}
+			if explained {
+				continue
+			}
+			found.Add(checker.Diverged, "at the end all reads show the same, unless an add without an answer takes effect "+
+				"between them.", func() string {
+				here, there := checker.ShowApart(b.Output, a.Output)
+				return fmt.Sprintf("at the end %s returned %s, but %s returned %s", engine.ShowAt(b.Operation), here,
+					engine.ShowAt(a.Operation), there)
+			}, b.Operation, a.Operation, b.since)
+			return nil
+		}
 	}
 	return nil
 }
 
-func (c *counter) check(read *history.Operation, found *engine.Findings) (string, error) {
-	var n int64
-	if !history.IsNil(read.Output) {
-		var err error
-		if n, err = history.Whole(read.Output); err != nil {
-			return "", err
-		}
-	}
-	most := c.least + int64(c.sums.BitLen()) - 1
-	name, despite := checker.DirtyRead, "no choice of the adds without an answer has this sum"
-	switch {
-	case n < c.least:
-		name, despite = checker.LostWrite, fmt.Sprintf("the adds amount to at least %d", c.least)
-	case n > most:
-		name, despite = checker.DuplicateApply, fmt.Sprintf("the adds amount to at most %d", most)
-	case c.sums.Bit(int(n-c.least)) == 1:
-		return fmt.Sprint(n), nil
-	}
-	found.Add(name, "at the end each acknowledged add counts once, and one without an answer once or never.",
-		func() string { return returned(read) + ", although " + despite }, read, c.last)
-	return fmt.Sprint(n), nil
+func returned(read *history.Operation) string {
+	return "at the end " + engine.ShowAt(read) + " returned " + checker.ShowValue(read.Output)
 }
 
 // set knows the add of each element that says most about it.
@@ -145,14 +154,42 @@ func (s *set) add(o *history.Operation) error {
 	return nil
 }
 
-func (s *set) check(read *history.Operation, found *engine.Findings) (string, error) {
-	elements, err := history.SplitList(read.Output)
-	if err != nil {
-		return "", err
-	}
+// elementsOf returns the elements that a read showed. check reports an answer that is no list.
+func elementsOf(read *history.Operation) map[string]bool {
+	elements, _ := history.SplitList(read.Output)
 	shown := make(map[string]bool, len(elements))
 	for _, element := range elements {
 		shown[string(element)] = true
+	}
+	return shown
+}
+
+func (*set) value(read *history.Operation) string {
+	return fmt.Sprintf("%q", slices.Sorted(maps.Keys(elementsOf(read))))
+}
+
+func (s *set) grows(from, to *history.Operation) (bool, error) {
+	added := elementsOf(to)
+	for element := range elementsOf(from) {
+		if !added[element] {
+			return false, nil
+		}
+		delete(added, element)
+	}
+	for element := range added {
+		if add := s.adds[element]; add == nil || add.Outcome != history.Info {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+func (s *set) check(read *history.Operation, found *engine.Findings) error {
+	elements, err := history.SplitList(read.Output)
+	if err != nil {
+		return err
+	}
+	for _, element := range elements {
 		if add := s.adds[string(element)]; add == nil || add.Outcome == history.Fail {
 			found.Add(checker.DirtyRead, "no operation can have added this element.", func() string {
 				if add == nil {
@@ -162,6 +199,7 @@ func (s *set) check(read *history.Operation, found *engine.Findings) (string, er
 			}, read, add)
 		}
 	}
+	shown := elementsOf(read)
 	for _, add := range s.acked {
 		if !shown[history.Text(add.Input)] {
 			found.Add(checker.LostWrite, "at the end a set has every acknowledged element.", func() string {
@@ -169,5 +207,5 @@ func (s *set) check(read *history.Operation, found *engine.Findings) (string, er
 			}, read, add)
 		}
 	}
-	return fmt.Sprintf("%q", slices.Sorted(maps.Keys(shown))), nil
+	return nil
 }

@@ -11,12 +11,15 @@
 package sequential
 
 import (
+	"errors"
 	"fmt"
 	"math"
+	"strings"
 
 	"schism/checker"
 	"schism/checker/engine"
 	"schism/history"
+	"schism/internal/models/unique"
 )
 
 // Check returns the checker.
@@ -57,7 +60,7 @@ func judge(k *checker.Key) ([]*engine.Finding, string) {
 	r := &register{versions: []*version{first}, byValue: map[string]*version{history.Text(k.Initial): first},
 		failed: make(map[string]*history.Operation)}
 	for _, o := range k.Ops {
-		if err := r.noteWrite(o); err != nil {
+		if err := r.noteWrite(k, o); err != nil {
 			return nil, err.Error()
 		}
 	}
@@ -65,10 +68,23 @@ func judge(k *checker.Key) ([]*engine.Finding, string) {
 	if len(r.found) == 0 {
 		r.order(sessions)
 	}
-	return r.found, ""
+	if len(r.found) > 0 {
+		return r.found, ""
+	}
+	inferred := *k
+	inferred.Ops = r.checkMisses(k.Ops, sessions)
+	if inferred.Ops == nil {
+		return r.found, ""
+	}
+	found, undecided := judge(&inferred)
+	for _, f := range found {
+		const how = " A cas that failed counts as a read of the only value that it can have found."
+		f.Proof = strings.TrimSuffix(f.Proof, how) + how
+	}
+	return found, undecided
 }
 
-func (r *register) noteWrite(o *history.Operation) error {
+func (r *register) noteWrite(k *checker.Key, o *history.Operation) error {
 	value, writes, err := checker.Written(o)
 	switch text := history.Text(value); {
 	case err != nil || !writes:
@@ -76,7 +92,7 @@ func (r *register) noteWrite(o *history.Operation) error {
 	case o.Outcome == history.Fail:
 		r.failed[text] = o
 	case r.byValue[text] != nil:
-		return fmt.Errorf("event %d writes %s again, and this check needs unique values", o.Call, checker.ShowValue(value))
+		return errors.New(unique.Repeats(k, o, value))
 	default:
 		r.byValue[text] = &version{value: value, write: o, since: o.Call, until: never}
 		r.versions = append(r.versions, r.byValue[text])

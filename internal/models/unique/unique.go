@@ -1,0 +1,31 @@
+// Package unique has what the checks share that need unique values in a register.
+package unique
+
+import (
+	"fmt"
+
+	"schism/checker"
+	"schism/history"
+)
+
+// Repeats says why a key is undecided on which o writes a value that is not unique.
+func Repeats(k *checker.Key, o *history.Operation, value history.Value) string {
+	switch {
+	case o.F == history.Delete:
+		return fmt.Sprintf("event %d is a delete: the check does not support deletes, because it needs unique values", o.Call)
+	case history.Text(value) == history.Text(k.Initial):
+		return fmt.Sprintf("event %d writes the initial value %s: the check needs unique values", o.Call,
+			checker.ShowValue(value))
+	}
+	return fmt.Sprintf("event %d writes %s again: the check needs unique values", o.Call, checker.ShowValue(value))
+}
+
+// Missed returns the value that a cas expected and did not find, if it does not say what it found.
+// Such a cas has seen some other value.
+func Missed(o *history.Operation) (expected history.Value, missed bool) {
+	if o.F != history.CAS || o.Outcome != history.Fail || o.Error != history.Mismatch || len(o.Found()) > 0 {
+		return nil, false
+	}
+	expected, _, err := history.SplitPair(o.Input)
+	return expected, err == nil
+}
