@@ -94,7 +94,7 @@ func findIn(project *types.Project, file string) *Found {
 		}
 	}
 	f.NodesWhy = cmp.Or(scaled(project, f.Nodes), doubt(project, chosen, groups, members),
-		mixedJobs(chosen.services, members))
+		mixedJobs(chosen.services, members), mixedImages(project, chosen.services, members))
 	f.findPort(project, members)
 	if f.System != nil && f.System != tidb { // it begins without a password, and with a database
 		f.Login = findLogin(project, f.Nodes, f.System.Driver, file)

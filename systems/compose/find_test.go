@@ -66,6 +66,18 @@ func TestFind(t *testing.T) {
   r3: *r
   join: {image: "redis:7", command: "sh -c 'sleep 3; redis-cli --cluster create r1:6379 r2:6379 r3:6379'"}`,
 			"r1 r2 r3, port 6379, driver redis"},
+		"a test client with an image of its own": {`
+  e1: &e {image: etcd-node, volumes: [/data]}
+  e2: *e
+  load: {image: etcd-load, entrypoint: [/load], volumes: ["./plan:/plan:ro"], depends_on: [e1, e2]}`,
+			"e1 e2, port 2379, driver etcd, guess: schism takes load for a job or an arbiter"},
+		"its image says that it is a client": {`
+  e1: {image: etcd-node}
+  load: {image: etcd-client}`, "e1, port 2379, driver etcd"},
+		"nothing says whether it is a client": {`
+  e1: {image: etcd-node}
+  e2: {image: etcd-load, entrypoint: [/load]}`,
+			"e1 e2, port 2379, driver etcd, guess: e2 has another image than e1, and may be no server"},
 		"etcd with a port of this machine for each member": {`
   m1: &m
     image: quay.io/coreos/etcd:v3.5.9

@@ -35,8 +35,8 @@ func findArbiters(project *types.Project, members map[string]member) {
 }
 
 // findJobs finds services that wait for all servers of their kind and then run something else, such
-// as a script that joins the servers. A service that is not started again is a job, too, if the
-// servers are.
+// as a script that joins the servers, or a test client. A service that is not started again is a
+// job, too, if the servers are.
 func findJobs(project *types.Project, members map[string]member) {
 	restarts := func(s types.ServiceConfig) bool {
 		return s.Restart == types.RestartPolicyAlways || s.Restart == types.RestartPolicyUnlessStopped
@@ -60,9 +60,10 @@ func findJobs(project *types.Project, members map[string]member) {
 			if restarts(p) {
 				started++
 			}
-			others = others && !slices.Equal(programs(p.Command), programs(s.Command))
+			others = others && !runAlike(p, s)
 		}
-		idle := len(m.ports) == 0 && len(s.Volumes) == 0 && others
+		idle := len(m.ports) == 0 && others &&
+			!slices.ContainsFunc(s.Volumes, func(v types.ServiceVolumeConfig) bool { return !v.ReadOnly })
 		if servers > 1 && awaited == servers && (idle || started == servers && !restarts(s)) {
 			jobs = append(jobs, name)
 		}
@@ -73,4 +74,27 @@ func findJobs(project *types.Project, members map[string]member) {
 		m.tool = true
 		members[name] = m
 	}
+}
+
+// runAlike reports whether two services start the same programs from the same image, in any version.
+func runAlike(a, b types.ServiceConfig) bool {
+	return imageName(a.Image) == imageName(b.Image) && slices.Equal(programs(a.Entrypoint), programs(b.Entrypoint)) &&
+		slices.Equal(programs(a.Command), programs(b.Command))
+}
+
+// mixedImages says which node may be no server: it has another image than one of the others, no
+// port, and a command that schism does not know. Empty: there is none.
+func mixedImages(project *types.Project, nodes []string, members map[string]member) string {
+	for _, name := range nodes {
+		s := project.Services[name]
+		other := slices.IndexFunc(nodes, func(peer string) bool {
+			return imageName(project.Services[peer].Image) != imageName(s.Image)
+		})
+		line := slices.Concat(s.Entrypoint, s.Command)
+		_, _, known := ofCommand(line)
+		if other >= 0 && len(members[name].ports) == 0 && len(programs(line)) > 0 && !known {
+			return fmt.Sprintf("%s has another image than %s, and may be no server", name, nodes[other])
+		}
+	}
+	return ""
 }

@@ -74,7 +74,8 @@ const (
 	// helpers are programs and images that hold no data.
 	helpers = "adminer envoy grafana haproxy nginx prometheus proxysql pushgateway traefik"
 	// companions are words of images that only accompany the system in their name, such as kafka-ui.
-	companions = "admin box commander console dashboard dashboards exporter express manager perf proxy ui"
+	companions = "admin bench benchmark box client commander console dashboard dashboards exporter express manager " +
+		"perf proxy ui"
 	// jobs are programs, and commands of the program in an image, that end or do nothing.
 	jobs = "cat curl echo init nc sleep sql tail true wget"
 )
