@@ -123,10 +123,12 @@ func (b inBothOrders) Check(ctx context.Context, h *history.History) checker.Che
 // sessionPromise names the requested promise that depends on the client of each operation. It is
 // empty if there is none.
 func (as Options) sessionPromise() string {
-	switch {
-	case slices.Contains(as.Checks, "sessions"):
-		return "sessions"
-	case as.Isolation != "" && txn.Isolation(as.Isolation).Level().Order == txn.SessionOrder:
+	for _, check := range as.Checks {
+		if check == "sessions" || check == "ordered-sequential" {
+			return check
+		}
+	}
+	if as.Isolation != "" && txn.Isolation(as.Isolation).Level().Order == txn.SessionOrder {
 		return as.Isolation
 	}
 	return ""

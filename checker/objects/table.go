@@ -26,14 +26,8 @@ const (
 // The value of a change is its row. A scan has its first row as value, and its last one as n.
 func Table(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
-		noun: "table", split: withoutUnseenInserts, parse: parseTable, refute: refuteTable,
-		helps: func(change, other *op) bool {
-			if other.changes {
-				return other.value == change.value
-			}
-			return other.covers(change.value) && other.shows(change.value) == (change.kind == tableInsert)
-		},
-		start: func(*key) any { return "" }, step: stepTable,
+		noun: "table", split: withoutUnseenInserts, parse: parseTable, refute: refuteTable, explain: withShownChanges,
+		helps: helpsTable, start: func(*key) any { return "" }, step: stepTable,
 		showState: func(_ *key, state any) string { return fmt.Sprint(unpack(state.(string))) },
 		describe: func(k *key, o *op) string {
 			s := k.source(o)
@@ -44,6 +38,36 @@ func Table(l checker.Limits) checker.Checker {
 				showRows(o.list))
 		},
 	}}
+}
+
+func helpsTable(change, other *op) bool {
+	if other.changes {
+		return other.value == change.value
+	}
+	return other.covers(change.value) && other.shows(change.value) == (change.kind == tableInsert)
+}
+
+// withShownChanges adds to a proof the changes that its scans show, and that began after one of its
+// operations had ended. The proof rests on their calls: they tie a scan to a later moment.
+func withShownChanges(k *key, f *finding, focus *op, ats []int32) bool {
+	first := int64(never)
+	for _, at := range ats {
+		first = min(first, k.ops[at].ret)
+	}
+	all := slices.Clone(ats)
+	for i := range k.ops {
+		change := &k.ops[i]
+		shows := func(at int32) bool {
+			scan := &k.ops[at]
+			return !scan.changes && change.call < scan.ret && helpsTable(change, scan)
+		}
+		if change.changes && change.call > first && !slices.Contains(ats, int32(i)) && slices.ContainsFunc(ats, shows) {
+			all, f.Ops = append(all, int32(i)), append(f.Ops, k.source(change))
+		}
+	}
+	slices.Sort(all)
+	f.Message = k.describe(focus) + k.fitsNoOrder(focus, all)
+	return true
 }
 
 func showRows(rows []int32) string {

@@ -25,6 +25,7 @@ type assembler struct {
 	text       []byte              // the file, which the offsets of forms refer to
 	last       int64               // the last :index
 	clients    []history.Process   // for which standIn has made processes
+	broadcasts bool                // the elements are messages of Maelstrom, which a node may get twice
 }
 
 // standIn returns a new process for an operation that overlaps another one of its client. It only
@@ -65,6 +66,7 @@ func newAssembler(text []byte, m Model) *assembler {
 }
 
 func (a *assembler) assemble(events []event) (*Import, error) {
+	a.broadcasts = slices.ContainsFunc(events, func(e event) bool { return e.f == "broadcast" })
 	err := a.m.nameOperations(events)
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"schism/history"
 	"schism/internal/lazy"
@@ -78,6 +79,7 @@ type etcdOperation struct {
 			Results []etcdResult
 		}
 		Range                      *etcdResult
+		Revision                   int64
 		Error, ClientError         string
 		Persisted, PartialResponse bool
 	}
@@ -86,6 +88,7 @@ type etcdOperation struct {
 type etcdRange struct {
 	Start, End      string
 	Limit, Revision int64
+	KeysOnly        bool
 }
 
 type etcdStep struct {
@@ -101,8 +104,9 @@ type etcdStep struct {
 
 type etcdResult struct {
 	KVs []struct {
-		Key   string
-		Value etcdValue
+		Key         string
+		Value       etcdValue
+		ModRevision int64
 	}
 	Deleted int64
 }
@@ -128,6 +132,12 @@ type etcdReader struct {
 	keys    map[string]bool           // that any request writes
 	leased  map[int64]map[string]bool // the keys that were ever put with a lease
 	left    map[string]int            // counts what is not judged
+	puts    map[etcdChange]etcdValue  // the acknowledged ones
+}
+
+type etcdChange struct {
+	key      string
+	revision int64
 }
 
 func readEtcd(in io.Reader, m Model) (*Import, error) {
@@ -139,7 +149,7 @@ func readEtcd(in io.Reader, m Model) (*Import, error) {
 		return nil, err
 	}
 	r := &etcdReader{porcupineReader: porcupineReader{nanoseconds: true}, keys: make(map[string]bool),
-		leased: make(map[int64]map[string]bool), left: make(map[string]int)}
+		leased: make(map[int64]map[string]bool), left: make(map[string]int), puts: make(map[etcdChange]etcdValue)}
 	all, err := r.decode(text)
 	if err != nil {
 		return nil, fmt.Errorf("operation %d: %w", len(all), err)
@@ -172,8 +182,8 @@ func (r *etcdReader) decode(text []byte) (all []etcdOperation, err error) {
 		_, _ = d.Token() // the bracket
 	}
 	for d.More() {
-		var o etcdOperation
-		if err := d.Decode(&o); err != nil {
+		o, err := decodeEtcd(d)
+		if err != nil {
 			return all, err
 		}
 		if o.ClientID < 0 || o.Call < 0 || o.Return < o.Call {
@@ -189,6 +199,9 @@ func (r *etcdReader) decode(text []byte) (all []etcdOperation, err error) {
 					r.leased[put.LeaseID] = make(map[string]bool)
 				}
 				r.leased[put.LeaseID][put.Key] = true
+				if o.answered() && o.Output.Revision > 0 {
+					r.puts[etcdChange{put.Key, o.Output.Revision}] = put.Value
+				}
 			case step.Type != "range-operation" && (step.Type != "delete-operation" || step.Delete.Key == ""):
 				return all, fmt.Errorf("a transaction has an unknown step %q: want a report of etcd 3.6 or later", step.Type)
 			}
@@ -196,6 +209,55 @@ func (r *etcdReader) decode(text []byte) (all []etcdOperation, err error) {
 		all = append(all, o)
 	}
 	return all, nil
+}
+
+// decodeEtcd reads one operation. An unknown field of a request may change its meaning, so it is an
+// error unless it is empty.
+func decodeEtcd(d *json.Decoder) (o etcdOperation, err error) {
+	var text json.RawMessage
+	var fields struct{ Input any }
+	if err := d.Decode(&text); err != nil {
+		return o, err
+	}
+	if err := cmp.Or(json.Unmarshal(text, &o), json.Unmarshal(text, &fields)); err != nil {
+		return o, err
+	}
+	if name := unknownField(fields.Input, ""); name != "" {
+		return o, fmt.Errorf("its request has the unknown field %s: this report needs a newer schism", name)
+	}
+	return o, nil
+}
+
+// etcdFields are those of requests. No verdict depends on what is inside etcdIgnored.
+var (
+	etcdFields = strings.Fields("Type Range Txn LeaseRevoke Start End Limit Revision KeysOnly OperationsOnSuccess " +
+		"OperationsOnFailure Put Delete Key Value Hash LeaseID")
+	etcdIgnored = []string{"Conditions", "LeaseGrant", "Defragment", "Compact"}
+)
+
+// unknownField returns the name of an unknown field in v that is not empty, or "". inside is the
+// unknown field that v belongs to, if any.
+func unknownField(v any, inside string) (name string) {
+	switch v := v.(type) {
+	case map[string]any:
+		for _, field := range slices.Sorted(maps.Keys(v)) {
+			switch {
+			case slices.Contains(etcdFields, field):
+				name = cmp.Or(name, unknownField(v[field], inside))
+			case !slices.Contains(etcdIgnored, field):
+				name = cmp.Or(name, unknownField(v[field], cmp.Or(inside, field)))
+			}
+		}
+	case []any:
+		for _, item := range v {
+			name = cmp.Or(name, unknownField(item, inside))
+		}
+	default:
+		if v != nil && v != false && v != "" && v != 0.0 {
+			name = inside
+		}
+	}
+	return name
 }
 
 func (o *etcdOperation) answered() bool {
@@ -271,7 +333,15 @@ func (r *etcdReader) read(o *etcdOperation, asked etcdRange, got etcdResult) {
 	}
 	for _, kv := range got.KVs {
 		delete(absent, kv.Key)
-		r.add(o, history.Read, kv.Key, kv.Value.form(), history.OK)
+		value, known := kv.Value, true
+		if asked.KeysOnly { // the revision still says which put it saw
+			value, known = r.puts[etcdChange{kv.Key, kv.ModRevision}]
+		}
+		if known {
+			r.add(o, history.Read, kv.Key, value.form(), history.OK)
+		} else {
+			r.left["keys without a value at the revision of no acknowledged put"]++
+		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(absent)) {
 		r.add(o, history.Read, key, nil, history.OK)
@@ -279,9 +349,8 @@ func (r *etcdReader) read(o *etcdOperation, asked etcdRange, got etcdResult) {
 }
 
 func (r *etcdReader) add(o *etcdOperation, f, key string, value *form, outcome history.Kind) {
-	null := &form{text: []byte("nil")}
 	call := event{kind: history.Invoke, process: o.ClientID, f: f, index: -1, time: o.Call,
-		key: &form{kind: str, text: quote(key)}, value: cmp.Or(value, null)}
+		key: &form{kind: str, text: quote(key)}, value: cmp.Or(value, nilAt(0))}
 	end := call
 	end.kind, end.time, end.err = outcome, o.Return, o.Output.Error
 	r.calls, r.ends, r.numbers = append(r.calls, call), append(r.ends, end), append(r.numbers, r.number)

@@ -38,7 +38,7 @@ func keyingOf(text []byte, events []event, m Model) (keying, error) {
 		if err != nil {
 			return 0, &positioned{at: e.at, err: err}
 		}
-		k, err := e.keying(op)
+		k, err := e.keying(op, m)
 		switch {
 		case err != nil:
 			return 0, &positioned{at: e.at, err: err}
@@ -59,7 +59,7 @@ func keyingOf(text []byte, events []event, m Model) (keying, error) {
 }
 
 // keying returns what a single invocation shows.
-func (e *event) keying(op Op) (keying, error) {
+func (e *event) keying(op Op, m Model) (keying, error) {
 	switch {
 	case (op.Value == Takes || op.Value == Moves) && e.value == nil:
 		return 0, fmt.Errorf("a %s has no :value", e.f)
@@ -67,6 +67,12 @@ func (e *event) keying(op Op) (keying, error) {
 		return 0, fmt.Errorf("a %s needs the value [from to] or [key [from to]]", e.f)
 	case e.key != nil:
 		return named, nil
+	case m.Name == history.ModelScan && op.F == history.Scan && e.value.isPair() && !e.value.items[1].isPair():
+		return single, nil // [first last]
+	case m.Name == history.ModelWatch && op.F == history.Write && e.value.isPair():
+		return undecided, nil
+	case (m.Name == history.ModelScan || m.Name == history.ModelWatch) && e.value.isPair():
+		return tuples, nil // a row or a revision is never a pair
 	case (op.Value.resultOnly() || op.Value == Bare) && e.value.isPair() && e.value.items[1].isNil():
 		return tuples, nil
 	case op.Value == Transacts && e.value.isPair() && e.value.items[0].kind != vector:

@@ -26,12 +26,13 @@ var (
 		"value": "value", "val": "value", "v": "value",
 		"from": "from", "old": "from", "oldvalue": "from", "expect": "from", "expected": "from",
 		"to": "to", "new": "to", "newvalue": "to",
+		"version": "version",
 	}
 	outputFields = map[string]string{
 		"value": "value", "val": "value", "v": "value",
 		"found": "found", "exists": "found",
 		"ok": "ok", "success": "ok", "swapped": "ok",
-		"unknown": "unknown",
+		"unknown": "unknown", "err": "err", "error": "err", "version": "version",
 	}
 )
 
@@ -110,6 +111,10 @@ type porcupineReader struct {
 	doubtful  error // the first write that is not ok
 	// nanoseconds is set if the times are known to count them from the start.
 	nanoseconds bool
+	// versions has the field Version of each call: that of its Input, or for a read that of its Output.
+	versions []*form
+	// versioned is set if a put has a Version, and an Err that says whether it applied.
+	versioned bool
 }
 
 func readPorcupine(in io.Reader, m Model) (*Import, error) {
@@ -129,9 +134,12 @@ func readPorcupine(in io.Reader, m Model) (*Import, error) {
 	if err == nil && p.writesSay {
 		err = p.doubtful
 	}
+	a := newAssembler(text, m)
+	if err == nil && p.versioned {
+		a, err = p.asSwaps(text)
+	}
 	var imported *Import
 	if err == nil {
-		a := newAssembler(text, m)
 		events, numbers, shared := p.events(a)
 		if imported, err = a.assemble(events); err == nil {
 			imported.lines, imported.operations, imported.Shared = numbers, true, shared
@@ -216,6 +224,7 @@ func (p *porcupineReader) input(f *form, call *event) error {
 		}
 	}
 	call.key, call.value = fields["key"].clone(), fields["value"].clone()
+	p.versions = append(p.versions, fields["version"].clone())
 	switch {
 	case call.f == "":
 		return failAt(op.at, "unknown operation %.40s: want get, put, append, delete or cas", op.what())
@@ -248,13 +257,28 @@ func (p *porcupineReader) output(f *form, end *event) error {
 		}
 	}
 	is := func(name, value string) bool { return fields[name] != nil && string(fields[name].text) == value }
+	reads := end.f == history.Read || end.f == Get
+	failure, version := fields["err"], &p.versions[len(p.versions)-1]
 	switch {
-	case is("unknown", "true"):
+	case reads && (*version == nil || (*version).isZero()):
+		*version = fields["version"].clone()
+	case !reads && *version != nil && failure != nil && !failure.isZero():
+		p.versioned = true
+	case *version != nil && !(*version).isZero():
+		return failAt(f.at, `in Input: unknown field "Version": only a put has one, and then its Output needs an Err`)
+	}
+	switch {
+	case is("unknown", "true") || is("err", `"ErrMaybe"`):
 		end.kind = history.Info
-	case end.f == history.Read || end.f == Get:
+	case !reads && (is("err", `"ErrVersion"`) || is("err", `"ErrNoKey"`)):
+		end.kind, end.err = history.Fail, string(failure.word())
+	case failure != nil && (failure.kind == mapping || !failure.isZero()) && !is("err", `"OK"`) && !is("err", `"ErrNoKey"`):
+		return failAt(failure.at, "the error %.40s does not say whether the operation took effect: leave the operation "+
+			"out if it had none, or write \"Unknown\": true", failure.what())
+	case reads:
 		end.value = fields["value"].clone()
 		switch {
-		case is("found", "false"):
+		case is("found", "false") || is("err", `"ErrNoKey"`):
 			end.value = &form{at: f.at, text: []byte("nil")}
 		case end.value == nil:
 			return failAt(f.at, "the Output has no field Value: %s", lowerCase)

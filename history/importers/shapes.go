@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"slices"
 	"strings"
 
 	"schism/history"
@@ -9,6 +10,14 @@ import (
 // value converts an argument or a result of an operation to the form that our own histories use.
 func (a *assembler) value(op Op, f *form) (history.Value, error) {
 	switch {
+	case op.Value == Lists && f.kind == vector && a.broadcasts:
+		seen := make(map[string]bool, len(f.items))
+		f = &form{kind: vector, at: f.at, items: slices.DeleteFunc(slices.Clone(f.items), func(message form) bool {
+			text := textOf(&message)
+			again := seen[text]
+			seen[text] = true
+			return again
+		})}
 	case op.Value == Lists && f.kind == set:
 		f = &form{kind: vector, at: f.at, items: f.items}
 	case op.Value == Transacts:
