@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"github.com/anishathalye/porcupine"
 
@@ -17,11 +16,12 @@ import (
 // would have gigabytes.
 const PictureOps = 60
 
-// pictureTime limits the search for the orders to draw.
-const pictureTime = 2 * time.Second
+// pictureSteps limits the search for the orders to draw. It takes some hundredths of a second, and
+// unlike a time it gives the same picture on a busy machine.
+const pictureSteps = 200_000
 
-// ErrNoOrders means that Porcupine found no answer in time. It may find one for fewer operations.
-var ErrNoOrders = errors.New("no picture: Porcupine found no answer within " + pictureTime.String())
+// ErrNoOrders means that Porcupine gave up. It may find an answer for fewer operations.
+var ErrNoOrders = errors.New("no picture: the operations have too many orders")
 
 // Draw writes Porcupine's own picture of an anomaly: a page that shows the operations, how far an
 // order of them gets, and the state of the object at that point. The metadata of each operation is
@@ -57,8 +57,15 @@ func Draw(
 		}
 		marks = append(marks, mark)
 	}
-	result, info := porcupine.CheckOperationsVerbose(m, ops, pictureTime)
-	if result == porcupine.Unknown {
+	limited, steps := m, 0
+	limited.Step = func(state, input, output any) (bool, any) {
+		if steps++; steps > pictureSteps {
+			return false, state // the search ends when no operation fits
+		}
+		return m.Step(state, input, output)
+	}
+	_, info := porcupine.CheckOperationsVerbose(limited, ops, 0)
+	if steps > pictureSteps {
 		return ErrNoOrders
 	}
 	info.AddAnnotations(marks)

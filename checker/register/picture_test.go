@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"schism/checker"
 	"schism/checker/engine"
@@ -54,4 +55,20 @@ func TestPicture_NoOperations(t *testing.T) {
 		Focus: 3}); err == nil {
 		t.Error("no error for operations that do not belong to a register")
 	}
+}
+
+// Many writes that overlap have too many orders. The picture leaves them out at once.
+func TestPicture_ManyOrders(t *testing.T) {
+	var calls, returns strings.Builder
+	for i := range 30 {
+		fmt.Fprintf(&calls, "1 c%d n1 write x %d\n", i, i+1)
+		fmt.Fprintf(&returns, "2 c%d ok\n", i)
+	}
+	h := script(t, calls.String()+returns.String()+"3 c1 n1 read x\n4 c1 ok null")
+	a := Checker{Limits: checker.Limits{Once: true}}.Check(t.Context(), h).Anomalies[0]
+	synctest.Test(t, func(t *testing.T) { // time stands still here, so a limit on time would never end the search
+		if err := (Checker{}).Picture(new(bytes.Buffer), h, a); err != nil {
+			t.Error(err)
+		}
+	})
 }
