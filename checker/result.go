@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+
+	"schism/history"
 )
 
 // Result is the content of result.json: all conclusions of a run or of `schism check`.
@@ -23,6 +25,8 @@ type Result struct {
 	Settle   string   `json:"settle,omitempty"`
 	Stats    Stats    `json:"stats"`
 	Versions Versions `json:"versions"`
+	// Tested is what the nodes ran, with the system's name and version.
+	Tested []history.Tested `json:"tested,omitempty"`
 }
 
 // Worth is one condition that makes a run meaningful. If one does not hold, the run is vacuous.

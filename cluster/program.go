@@ -15,6 +15,9 @@ import (
 // Program is how a node of the system under test is run: a binary, an image, or a folder from which
 // an image is built. The functions are called once for each node, and may be nil.
 type Program struct {
+	// System and Version are what a scenario calls the program, for reports. They may be empty.
+	System, Version string
+
 	// Binary is the absolute path of an executable on this machine. It may need shared libraries;
 	// all other files come from Files.
 	Binary string

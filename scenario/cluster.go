@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -28,6 +29,9 @@ type ClusterSpec struct {
 	Options    systems.System // its settings
 	// GuessLeader lets faults aim at the leader of a system that does not say who that is.
 	GuessLeader bool
+
+	// name and version are what the scenario calls a system that schism does not know.
+	name, version string
 
 	network string // of child processes: one of networkNames, or empty
 
@@ -72,9 +76,10 @@ func (c *ClusterSpec) portNames() (names []string) {
 // The fields of a cluster with an external system.
 var (
 	composeFields = []string{"runtime", "compose", "nodes", "clients-at", "data-at", "allow", "empty", "leader",
-		"state", "settled", "setup", "spares", "members", "upgrades", "image", "command", "env", "guess-leader"}
+		"state", "settled", "setup", "spares", "members", "upgrades", "image", "command", "env", "guess-leader",
+		"name", "version"}
 	podsFields = []string{"runtime", "kubernetes", "clients-at", "data-at", "leader", "state", "settled", "setup",
-		"guess-leader"}
+		"guess-leader", "name", "version"}
 )
 
 // DecodeYAML reads the cluster. A system that schism knows has its settings under options. A
@@ -123,11 +128,20 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 			options = f.Value
 		case key == "version":
 			version = f
+		case key == "name":
+			d.Value(f.Value, &c.name)
 		default:
 			own.Content = append(own.Content, f.Key, f.Value)
 		}
 	}
-	if version.Key != nil {
+	switch described := len(own.Content) > 0 || ofPods; {
+	case version.Key == nil:
+	case described && c.name == "": // it could be taken for the tag of an image
+		d.Fail(version.Key, "write name: beside it, or remove it", "the version of your own system selects nothing, and "+
+			"only stands beside its name in reports")
+	case described:
+		d.Value(asText(version.Value), &c.version)
+	default:
 		options = withVersion(options, version)
 	}
 	switch {
@@ -150,6 +164,15 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 	default:
 		c.known(system, options, d)
 	}
+}
+
+// asText returns a scalar as the text that was written: a version such as 1.10 is no number.
+func asText(n *yaml.Node) *yaml.Node {
+	text := *n
+	if n.Kind == yaml.ScalarNode {
+		text.Tag = "!!str"
+	}
+	return &text
 }
 
 // field returns the value of a key in a mapping, or nil.
@@ -194,7 +217,7 @@ func (c *ClusterSpec) program(own, system *yaml.Node, d *strictyaml.Document) {
 	if !given {
 		for _, f := range d.Fields(own) {
 			d.Unknown(f.Key, "field", append(sources, "runtime", "network", "nodes", "spares", "system", "options",
-				"upgrades"))
+				"upgrades", "name", "version"))
 		}
 		return
 	}
@@ -207,17 +230,20 @@ func (c *ClusterSpec) program(own, system *yaml.Node, d *strictyaml.Document) {
 	c.System, c.Options = "", c.decodeDescribed(own, p, d)
 }
 
-// Name returns the name of the system for messages.
+// Name returns the name of the system for messages, with the version that the scenario gives it.
 func (c ClusterSpec) Name() string {
+	name := c.System
 	if described, ok := c.Options.(interface{ Name() string }); ok {
-		return described.Name()
+		name = described.Name()
 	}
-	return c.System
+	return strings.TrimSpace(cmp.Or(c.name, name) + " " + c.version)
 }
 
 // MarshalYAML writes what DecodeYAML reads.
 func (c ClusterSpec) MarshalYAML() (any, error) {
 	head := struct {
+		Name       string           `yaml:"name,omitempty"`
+		Version    string           `yaml:"version,omitempty"`
 		Runtime    string           `yaml:"runtime"`
 		Network    string           `yaml:"network,omitempty"`
 		Kubernetes kubernetes.Place `yaml:"kubernetes,omitempty"`
@@ -236,6 +262,7 @@ func (c ClusterSpec) MarshalYAML() (any, error) {
 		return nil, err
 	}
 	head.Spares, head.Upgrades, head.Guess = c.spares, upgrades, c.GuessLeader
+	head.Name, head.Version = c.name, c.version
 	if _, external := c.external(); !external {
 		head.Nodes, head.System = &c.Nodes, c.System
 	}

@@ -80,7 +80,7 @@ func (s *Scenario) serving() []string { return s.Layout().Serving(s.Nodes()) }
 // Program says how the nodes are run. Only nodes that serve clients need to open the port for
 // clients, and only nodes with data the other ports. binary is schism itself.
 func (s *Scenario) Program(binary string) cluster.Program {
-	p, layout := s.Cluster.Options.Program(binary), s.Layout()
+	p, layout := s.Cluster.labelled(binary), s.Layout()
 	p.Ports = slices.Clone(p.Ports)
 	_, external := s.Cluster.external() // schism knows no other port of it
 	for i := range p.Ports {
@@ -90,6 +90,13 @@ func (s *Scenario) Program(binary string) cluster.Program {
 			port.At = s.serving()
 		}
 	}
+	return p
+}
+
+// labelled returns the program with the name and the version that the scenario gives it.
+func (c *ClusterSpec) labelled(binary string) cluster.Program {
+	p := c.Options.Program(binary)
+	p.System, p.Version = c.name, c.version
 	return p
 }
 

@@ -98,3 +98,27 @@ networks: {other: }
 		}
 	}
 }
+
+func TestParse_NameAndVersion(t *testing.T) {
+	s, err := Parse("s.yaml", layoutScenario("name: mydb, version: 1.10, upgrades: {new: {image: db2, version: 2.0}, "+
+		"other: {image: db3}}", "nemesis: [{at: 1s, upgrade: {to: new}}, {at: 5s, upgrade: {to: other}}]"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	written, err := s.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := against(t, compiled(t), written); err != nil {
+		t.Errorf("the schema refuses what a run writes: %v", err)
+	}
+	s, err = Parse("again.yaml", written)
+	if err != nil {
+		t.Fatalf("%v: read again from\n%s", err, written)
+	}
+	p, next := s.Program(""), s.Upgrades("")
+	got := []string{s.Cluster.Name(), p.System, p.Version, next["new"].System, next["new"].Version, next["other"].Version}
+	if want := []string{"mydb 1.10", "mydb", "1.10", "mydb", "2.0", ""}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -110,8 +110,8 @@ func TestParse_Errors(t *testing.T) {
 		"no version": {"nodes: 5", "system: etcd\n  version: latest", `s.yaml:4:12: "latest" is no version such as 3.6.12`},
 		"two versions": {"nodes: 5", "system: etcd\n  version: 3.6.12\n  options: {version: 3.5.2}",
 			"duplicate field version"},
-		"a version of an image": {"nodes: 5", "image: redis\n  version: 7.2.0", "a cluster runs either a system that " +
-			"schism knows or a program"},
+		"a version of an image": {"nodes: 5", "image: redis\n  version: 7.2.0", "the version of your own system selects " +
+			"nothing"},
 		"one version only": {"nodes: 5", "version: 1.0.0", `s.yaml:3:3: unknown field "version"`},
 		"unknown system":   {"nodes: 5", "system: raft", `unknown system "raft" (did you mean raft-kv?)`},
 		"unknown option":   {"nodes: 5", "options: {read: local}", `unknown field "read" (did you mean reads?)`},

@@ -247,7 +247,6 @@ func (g *schemer) cluster() schema {
 		"nodes":      schema{"type": "integer", "minimum": 1, "maximum": MaxNodes},
 		"system":     enum(systemNames()...),
 		"target":     schema{"const": Defaults().Cluster.System, "description": "the old name of system"},
-		"version":    schema{"type": "string", "description": "of the system, such as 3.6.12, if it has this option"},
 		"options":    schema{},
 		"spares":     schema{"type": "integer", "minimum": 0, "maximum": MaxNodes},
 	})
@@ -291,10 +290,15 @@ func addUpgrades(properties schema) {
 	properties["upgrades"] = schema{"type": "object", "additionalProperties": object(fields)}
 }
 
-// layoutSchema has the fields of a cluster that say what its nodes are for.
+// layoutSchema has the fields of a cluster that say what its nodes are, and what they are for.
 func layoutSchema() schema {
 	nodes := oneOrMore(schema{"type": "string"})
-	return schema{"clients-at": nodes, "data-at": oneOrMore(nodes), "guess-leader": schema{"type": "boolean"}}
+	return schema{
+		"clients-at": nodes, "data-at": oneOrMore(nodes), "guess-leader": schema{"type": "boolean"},
+		"name": schema{"type": "string", "description": "of the system, for reports"},
+		"version": schema{"type": []string{"string", "number"},
+			"description": "of the system, such as 3.6.12. It selects the version of a system that schism knows"},
+	}
 }
 
 func port() schema { return schema{"type": "integer", "minimum": 1, "maximum": 65535} }

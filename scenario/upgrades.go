@@ -37,7 +37,12 @@ func (c *ClusterSpec) decodeUpgrades(all, base *yaml.Node, defaults ClusterSpec,
 		if u.name == nemesis.Original {
 			d.Fail(f.Key, "choose another name", "%s stands for the cluster as it starts", u.name)
 		}
-		under := without(base, "upgrades")
+		under, over := without(base, "upgrades"), without(f.Value, "reversible")
+		if c.System == "" || field(base, "compose") != nil { // its version is only a label, and that of the start
+			under = without(under, "version")
+		} else {
+			under, over = versionInOptions(under), versionInOptions(over)
+		}
 		for _, setting := range d.Fields(f.Value) {
 			switch key := setting.Key.Value; {
 			case !slices.Contains(upgradeFields, key):
@@ -49,7 +54,7 @@ func (c *ClusterSpec) decodeUpgrades(all, base *yaml.Node, defaults ClusterSpec,
 			}
 		}
 		if d.Failures() == before {
-			d.Value(laid(versionInOptions(under), versionInOptions(without(f.Value, "reversible"))), &u.ClusterSpec)
+			d.Value(laid(under, over), &u.ClusterSpec)
 			d.Place(u, f.Key)
 			c.upgrades = append(c.upgrades, u)
 		}
@@ -131,7 +136,7 @@ func (s *Scenario) Upgrades(binary string) map[string]cluster.Program {
 	s.Nemesis.Each(func(step *nemesis.Step) {
 		for _, u := range s.Cluster.upgrades {
 			if f, ok := step.Fault.(*nemesis.Upgrade); ok && f.To == u.name {
-				all[u.name] = u.Options.Program(binary)
+				all[u.name] = u.labelled(binary)
 			}
 		}
 	})

@@ -65,7 +65,7 @@ func systemWords(in Input) string {
 }
 
 func testedWords(t history.Tested, withNodes bool) []string {
-	words := []string{ellipsis(history.PlainLine(t.Name), 60)}
+	words := []string{ellipsis(history.PlainLine(t.Label()), 60)}
 	if withNodes {
 		words[0] += " on " + list(shorten(names(t.Nodes), 5))
 	}

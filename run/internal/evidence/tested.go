@@ -26,7 +26,7 @@ func Tested(ctx context.Context, c cluster.Cluster, p cluster.Program, dir histo
 		switch i := slices.IndexFunc(all, func(o history.Tested) bool { return o.Name == t.Name && o.Digest == t.Digest }); {
 		case i >= 0:
 			all[i].Nodes, all[i].Version = append(all[i].Nodes, node), cmp.Or(all[i].Version, t.Version)
-		case t.Name != "":
+		case t.Name != "" || t.System != "":
 			all = append(all, t)
 		}
 	}
@@ -45,8 +45,8 @@ func Runs(
 		b := readBinary(p.Binary)
 		t.Name, t.Digest, t.Version = filepath.Base(p.Binary), b.digest, b.version
 	}
-	t.Version = cmp.Or(loggedVersion(dir.NodeLog(node), offset), t.Version)
-	t.Name, t.Version = strictyaml.Mask(t.Name), strictyaml.Mask(t.Version)
+	t.Version = cmp.Or(p.Version, loggedVersion(dir.NodeLog(node), offset), t.Version)
+	t.System, t.Name, t.Version = strictyaml.Mask(p.System), strictyaml.Mask(t.Name), strictyaml.Mask(t.Version)
 	return t
 }
 
