@@ -24,7 +24,7 @@ const (
 	MonotonicWrites   = "monotonic-writes"
 	WritesFollowReads = "writes-follow-reads"
 	// SplitBrain and the following names depend on what the observer saw of the nodes. The last three
-	// are only found if a scenario sets a limit.
+	// need a limit in the scenario. For Unavailable it can also follow from the measured failover.
 	SplitBrain    = "split-brain"
 	TermInflation = "term-inflation"
 	Disruption    = "disruption"
@@ -66,8 +66,9 @@ func Anomalies() []AnomalyKind {
 			ForbiddenBy: EveryLevel,
 			More: `The write was acknowledged, but later reads, or the states of the nodes at the end, show an older value. Or
 an element of a queue was never dequeued, yet the queue is empty. Or a list kept growing without an element that a
-transaction had appended. Typical causes: the system acknowledges a write before
-a majority has it on disk, a restart truncates the log, or a node without all committed entries wins an election.`,
+transaction had appended. Or a counter stays too low until the end. Typical causes: the system acknowledges a write
+before a majority has it on disk, a restart truncates the log, or a node without all committed entries wins an
+election.`,
 			Example: Example{Model: "append", Events: `
 1 append x 1
 1 ok
@@ -161,9 +162,12 @@ time. Typical cause: a node passes on each change only once, and a fault lost it
 			Conclusion:  "One operation took effect twice.",
 			Contradicts: Nothing,
 			ForbiddenBy: EveryLevel,
-			More: `An element is in a list more often than it was appended. Typical cause: a client or a proxy retries after
-a lost answer, and the system treats the retry as a new operation. Sessions prevent it: each operation carries a client
-number and a sequence number, and the state machine drops duplicates.`,
+			More: `An element is in a list more often than it was appended, or a counter is too high. Or one node showed a
+value of a register, then another one, and then the first one again, while its only write was open. If a refused
+write or an old copy explains the history too, the anomaly is non-linearizable, and its message names this cause as
+a possible one. Typical cause: a client, a proxy or a follower retries after a lost answer, and the system treats the
+retry as a new operation. Sessions prevent it: each operation carries a client number and a sequence number, and the
+state machine drops duplicates.`,
 			Example: Example{Model: "append", Events: `
 1 append x 1
 1 ok
@@ -543,15 +547,15 @@ Typical causes: a buffer that is too small or shared by two requests, or a value
 		},
 		{
 			Name: CrashedNode, Title: "Crashed node",
-			About:       "a node exited by itself, or never came back after a restart",
+			About:       "the process of a node exited by itself",
 			Heading:     "A node crashed",
 			Conclusion:  "Nothing had ordered the node to stop.",
 			Contradicts: Nothing,
-			More: `The process of a node exited, although no fault ended it. Or it was started again after a kill or a power
-loss, and never served again. The message has its last log lines, and the run directory has its whole log. The
-verdict is unknown instead if the cause may be damaged files, a failing disk, a wrong clock, an outside signal, a
-port that is taken, or a host that is busy or out of memory or disk space. A scenario allows exits with
-expect: {exits: [n1]}, and slow starts with ready: {within: 5m}.`,
+			More: `The process of a node exited, although no fault ended it. A segmentation fault, an abort or a panic
+counts also at its first start, and while it joins. A node that runs but does not serve is no-recovery. The report has
+the end of its log, and the run directory has all of it. The verdict is unknown instead if the cause may be damaged
+files, a failing disk, a wrong clock, an outside signal, a port that is taken, or a host that is out of memory or disk
+space. A scenario allows exits with expect: {exits: [n1]}.`,
 		},
 		{
 			Name: NoRecovery, Title: "No recovery",
@@ -560,21 +564,22 @@ expect: {exits: [n1]}, and slow starts with ready: {within: 5m}.`,
 			Conclusion:  "All faults were over.",
 			Contradicts: Nothing,
 			More: `All faults were over, and the system had twice the time of its start, of its slowest time-out and of the
-longest fault: usually two minutes. Still no node served writes, or none served reads; or one node was not ready, did
-not follow the leader, or did not serve although every node did before the faults. Typical causes: a leader that waits
-forever for a transfer or a snapshot, a connection that is never opened again, or a deadlock. Hunts always look for
-it. Other runs do if their checks include recovery, or if they would else be unknown. A scenario allows more time
-with timeouts: {slowest: 5m}.`,
+longest fault: usually two minutes. Still no node served writes, or none served reads; or one node ran, but was not
+ready, did not follow the leader, never held new writes again, or did not serve although every node did before the
+faults. Typical causes: a leader that waits forever for a transfer or a snapshot, a connection that is never opened
+again, or a deadlock. Hunts always look for it. Other runs do if their checks include recovery, or if they would else
+be unknown. A scenario allows more time with timeouts: {slowest: 5m}, and slow starts with ready: {within: 5m}.`,
 		},
 		{
 			Name: WrongMembers, Title: "Wrong members",
-			About:       "after changes of members or an upgrade, a node lists other members than the cluster has",
+			About:       "a node lists other members than the cluster has, or a change of members was undone",
 			Heading:     "A node has wrong members",
 			Conclusion:  "All faults were over.",
 			Contradicts: Nothing,
 			More: `The node had caught up, but it listed a node that was removed, lacked one that was added, or took a voter for a
-learner. It counts other majorities than the rest of the cluster, so two leaders are possible. Typical causes: a
-snapshot, a restart or an upgrade loses a change of the members.`,
+learner. It counts other majorities than the rest of the cluster, so two leaders are possible. Or the system
+acknowledged a change of the members, and later undid it. Typical causes: a snapshot, a restart, an upgrade or a new
+leader loses a change of the members.`,
 		},
 		{
 			Name: StuckFollower, Title: "Stuck follower",
@@ -587,12 +592,14 @@ verdict is unknown instead.`,
 		},
 		{
 			Name: Unavailable, Title: "Unavailable",
-			About:       "the time without a successful operation exceeded the scenario's limit",
+			About:       "no operation succeeded for too long, although clients asked a connected majority",
 			Heading:     "Unavailable for too long",
-			Conclusion:  "From here on no client was served for longer than the scenario allows.",
+			Conclusion:  "From here on no client was served for too long.",
 			Contradicts: Nothing,
-			More: `Checked only if the scenario sets limits: unavailable. It counts the time in which clients sent operations to
-nodes that could reach a majority, and none succeeded. Time in which no node can reach a majority does not count.`,
+			More: `It counts the time in which clients sent operations to nodes that could reach a majority, and none
+succeeded. Time in which no node can reach a majority does not count. A scenario sets the limit with limits:
+unavailable. Without one, the check recovery finds it if a connected, healthy majority serves nothing under load for
+far longer than its measured failover. Hunts always run that check.`,
 		},
 		{
 			Name: Disruption, Title: "Disruption",

@@ -65,6 +65,9 @@ type Anomaly struct {
 	// its invocation in the history, in that order. Focus is the operation that broke the promise.
 	Ops   []int64 `json:"ops"`
 	Focus int64   `json:"focus"` // -1: no operation did, the proof is in Events
+	// Suspects are those of Ops that may have taken effect twice. The node that answered the focus is
+	// not to blame then.
+	Suspects []int64 `json:"suspects,omitempty"`
 	// Events are the observer's events that prove it, as indexes in the history.
 	Events []int64 `json:"events,omitempty"`
 	// Message is the finding in one sentence: which client did what, where and when, and which fact

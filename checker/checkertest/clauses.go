@@ -52,6 +52,11 @@ func ofAnyObject() []clause {
 			return creates(c.a, c.v) && c.count(func(o *op) bool { return creates(o, c.v) && c.byThen(o) }) <= 1
 		}, ""},
 		{", although <did a>", func(c claim) bool { return c.a != c.f && shows(c.a, c.v) }, checker.DuplicateID},
+		{". The value is from <ask b><at b>, which was still open and may have taken effect twice", func(c claim) bool {
+			return c.suspected(c.b) && slices.ContainsFunc(append(steps(*c.f), c.f), func(read *op) bool {
+				return slices.ContainsFunc(shown(read), func(v string) bool { return creates(c.b, v) })
+			})
+		}, ""},
 
 		// The test of the proof shows whether these are true.
 		{", which fits no order", nil, noOrder},
@@ -122,7 +127,23 @@ func ofRegisters() []clause {
 		v, _ := pair(cas)
 		return v
 	}
+	once := func(c claim) bool { return c.count(func(o *op) bool { return creates(o, c.v) && c.byThen(o) }) == 1 }
+	// The operation seen showed v, and replaced left another value while the write of v was open.
+	cameBack := func(c claim, seen, replaced *op) bool {
+		oneNode := seen.Node == c.f.Node && replaced.Node == c.f.Node && shown(replaced) != nil
+		return once(c) && shows(seen, c.v) && c.leavesAnother(replaced) && before(replaced, c.f) &&
+			!c.none(func(o *op) bool { return creates(o, c.v) && c.suspected(o) && !before(o, replaced) }) &&
+			(oneNode || c.anomaly.Name != checker.DuplicateApply)
+	}
 	return []clause{
+		{"<ask a><at a> took effect twice. On one node, ", func(c claim) bool { return creates(c.a, c.v) }, ""},
+		{"<key> = <v> was read, replaced, and came back: <did b>, then <did c>, then <did f>", func(c claim) bool {
+			return before(c.b, c.c) && cameBack(c, c.b, c.c)
+		}, twice + noOrder},
+		{"<key> = <v> was read, replaced, and came back: <did b>, then <did f>", func(c claim) bool {
+			return cameBack(c, c.b, c.b)
+		}, twice + noOrder},
+		{", and the only write of <v> had taken effect before that one", once, ""},
 		{", although <client a> had seen the newer <key> = <u><at a>, <gap a f> earlier", func(c claim) bool {
 			return shows(c.a, c.u) && c.u != c.v
 		}, reordered},
@@ -162,7 +183,7 @@ func ofRegisters() []clause {
 				c.none(func(o *op) bool { return creates(o, c.v) && c.byThen(o) && !before(o, c.a) })
 		}, noOrder},
 		{", so <key> had changed to <v> at least <n> times while no acknowledged write of it was open, although only <m> " +
-			"write<s> of it without an answer had been called", func(c claim) bool {
+			"write<s> of it without an answer had been called. One may have taken effect twice", func(c claim) bool {
 			spare := c.count(func(o *op) bool { return creates(o, c.v) && unanswered(o) && c.byThen(o) })
 			return c.returns() >= number(c.n) && spare == number(c.m) && spare < number(c.n)
 		}, noOrder},
@@ -244,31 +265,42 @@ func ofCounters() []clause {
 		}, dirty),
 		asked(", although only <n> add<s> of 1 had been called by then", func(c claim) bool {
 			return c.asked(history.Add) == number(c.n) && above(c, start)
-		}, dirty+twice),
+		}, dirty+twice+noOrder),
 		asked(", although all adds that had been called by then have a sum of <n>", func(c claim) bool {
 			return c.grows() && above(c, start)
-		}, dirty+twice),
+		}, dirty+twice+noOrder),
 		[]clause{
-			{", although at most <n> was ever added", func(c claim) bool { return above(c, start) }, dirty + twice},
+			{", although at most <n> was ever added", func(c claim) bool { return above(c, start) }, dirty + twice + noOrder},
+			{". Either a refused add counts, or another one took effect twice", func(c claim) bool {
+				return refused(c) > 0 && c.asked(history.Add) > 0
+			}, ""},
+			{". An add may have taken effect twice", func(c claim) bool { return c.asked(history.Add) > 0 }, ""},
+			{". The counter never made up for it: the last read was too low by <n> or more", func(c claim) bool {
+				reads := slices.DeleteFunc(slices.Clone(c.all), func(o *op) bool { return o.F != history.Read || !acked(o) })
+				c.f = reads[len(reads)-1]
+				return number(c.n) > 0 && slices.ContainsFunc(append(reads, start), func(base *op) bool {
+					return before(base, c.f) && c.limit(base, -1)-sum(c) >= number(c.n)
+				})
+			}, ""},
 			{", although <n> add<s> had been acknowledged", func(c claim) bool {
 				return c.sum(ackedBefore(c)) >= number(c.n) && sum(c) < number(c.n)
-			}, stale},
+			}, stale + lost},
 			{", although <n> add<s> had been acknowledged since <did b>", func(c claim) bool {
 				least := number(string(c.b.Output)) + number(c.n)
 				return sum(c) < least && least <= c.limit(c.b, -1)
-			}, stale},
+			}, stale + lost},
 			{": <ask a> had been acknowledged<by a> <gap a f> earlier", nil, ""},
 			{", although adds with a sum of <n> had been acknowledged: the last was <ask a><at a>, <gap a f> earlier",
 				func(c claim) bool {
 					return below(c, start) &&
 						c.none(func(o *op) bool { return o.F == history.Add && acked(o) && before(o, c.f) && o.Return > c.a.Return })
-				}, stale},
-			{", although <did a>, <gap a f> earlier", func(c claim) bool { return c.greater() }, reordered},
+				}, stale + lost},
+			{", although <did a>, <gap a f> earlier", func(c claim) bool { return c.greater() }, reordered + lost},
 			{", although the adds up to then make it at least <n>", func(c claim) bool { return below(c, start) }, noOrder},
 			{", although the adds up to then make it at most <n>", func(c claim) bool { return above(c, start) }, noOrder},
 			{", although <did a>, and the adds since then make it at least <n>", func(c claim) bool {
 				return before(c.a, c.f) && below(c, c.a)
-			}, noOrder + stale},
+			}, noOrder + stale + lost},
 			{", although <did a>, and the adds since then make it at most <n>", func(c claim) bool {
 				return before(c.a, c.f) && above(c, c.a)
 			}, noOrder},

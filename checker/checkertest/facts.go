@@ -287,3 +287,6 @@ func (c claim) noPutBetween() bool {
 			strings.HasPrefix(string(c.f.Output), strings.TrimSuffix(string(o.Input), `"`))
 	})
 }
+
+// suspected reports whether the anomaly says that an operation may have taken effect twice.
+func (c claim) suspected(o *op) bool { return slices.Contains(c.anomaly.Suspects, o.Call) }

@@ -15,6 +15,7 @@ type Finding struct {
 	Name    string
 	Focus   *history.Operation   // the operation that broke the promise
 	Ops     []*history.Operation // the operations that prove it, in any order
+	Suspect *history.Operation   // the one of them that may have taken effect twice, or nil
 	Message string               // one sentence, without the title of the anomaly and without the full stop
 	Proof   string               // why no order explains it; empty: because no order fits these operations
 	Lost    int                  // how many values the key has lost, if the finding counts them
@@ -62,7 +63,12 @@ func Explain(h *history.History, noun string, all []Key, guard *search.Guard, en
 func (f *Finding) anomaly(h *history.History, noun string) checker.Anomaly {
 	a := checker.Anomaly{
 		Name: f.Name, Focus: f.Focus.Call, Proof: f.Proof, Faults: checker.FaultsAt(h, f.Focus),
-		Message: checker.KindOf(f.Name).Title + ": " + f.Message + "." + belief(h, f.Focus),
+		Message: checker.KindOf(f.Name).Title + ": " + f.Message + ".",
+	}
+	if f.Suspect != nil {
+		a.Suspects = []int64{f.Suspect.Call}
+	} else if f.Name != checker.DuplicateApply { // the node that read it has not caused it
+		a.Message += belief(h, f.Focus)
 	}
 	for _, o := range f.Ops {
 		a.Ops = append(a.Ops, o.Call)

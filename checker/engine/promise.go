@@ -98,3 +98,10 @@ func (all *Findings) Add(name, proof string, message func() string, focus *histo
 func ShowAt(o *history.Operation) string {
 	return checker.ShowWrite(o) + checker.ShowPlace("at", o) + " at " + checker.ShowTime(o.CallTime)
 }
+
+// ShowTwice returns a sentence that names a write as a possible cause. Like a message, it lacks its
+// last full stop.
+func ShowTwice(write *history.Operation) string {
+	return fmt.Sprintf(". The value is from %s%s, which was still open and may have taken effect twice",
+		checker.ShowWrite(write), checker.ShowPlace("at", write))
+}

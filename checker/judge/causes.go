@@ -16,15 +16,19 @@ import (
 const mostCauses, mostLeaders = 3, 2
 
 // Causes returns the faults that may have caused an anomaly, the likeliest first: those that were
-// active between the last write of its proof and the wrong operation. If there is none, it is the
-// last fault before them. The history does not prove that any of them is the cause.
+// active between the last write of its proof, or its suspect, and the wrong operation. If there is
+// none, it is the last fault before them. The history does not prove that any of them is the
+// cause.
 func Causes(h *history.History, a checker.Anomaly) []*history.FaultLife {
 	focus := h.Operation(a.Focus)
 	if focus == nil {
 		return nil
 	}
 	write := lastWrite(h, a, focus)
-	from, to := write.CallTime, max(focus.CallTime, focus.ReturnTime)
+	from, to, node := write.CallTime, max(focus.CallTime, focus.ReturnTime), focus.Node
+	if len(a.Suspects) > 0 {
+		node = write.Node
+	}
 	var during, before []*history.FaultLife
 	for i := range h.Faults {
 		switch f := &h.Faults[i]; {
@@ -43,7 +47,7 @@ func Causes(h *history.History, a checker.Anomaly) []*history.FaultLife {
 		switch cuts := len(r.Groups)+len(r.Cut) > 0; {
 		case a.Name == checker.LostWrite && (forgets(r) || cuts && f.ActiveBetween(from, max(from, write.ReturnTime))):
 			return 0
-		case slices.Contains(r.Nodes, focus.Node) || cuts:
+		case slices.Contains(r.Nodes, node) || cuts:
 			return 1
 		}
 		return 2
@@ -53,10 +57,14 @@ func Causes(h *history.History, a checker.Anomaly) []*history.FaultLife {
 }
 
 // lastWrite returns the last operation of a proof that began before the focus, and a write if there
-// is one. It is the focus itself if that stands alone.
+// is one. It is the focus itself if that stands alone. A write that may have taken effect twice
+// comes before all others.
 func lastWrite(h *history.History, a checker.Anomaly, focus *history.Operation) *history.Operation {
-	last := focus
-	for _, call := range a.Ops { // in the order of the history
+	last, calls := focus, a.Ops
+	if len(a.Suspects) > 0 {
+		calls = a.Suspects
+	}
+	for _, call := range calls { // in the order of the history
 		if o := h.Operation(call); o != nil && call < focus.Call && (last == focus || isRead(last.F) || !isRead(o.F)) {
 			last = o
 		}
@@ -99,7 +107,7 @@ func showCauses(h *history.History, a checker.Anomaly) string {
 	from, to := lastWrite(h, a, focus).CallTime, max(focus.CallTime, focus.ReturnTime)
 	var all []happening
 	for _, f := range causes[:min(len(causes), mostCauses)] {
-		all, from = append(all, happening{f.Active, showCourse(h, f, to)}), min(from, f.Start)
+		all, from = append(all, happening{f.Start, showCourse(h, f, to)}), min(from, f.Start)
 	}
 	leaders := newLeaders(h, from, to)
 	all = append(all, leaders[max(0, len(leaders)-mostLeaders):]...)
@@ -121,10 +129,11 @@ func showCauses(h *history.History, a checker.Anomaly) string {
 	return " " + when + ": " + strings.Join(parts, "; ") + "."
 }
 
-// showCourse describes a fault as far as it had come at a time.
+// showCourse describes a fault as far as it had come at a time. As in the report, a fault lasts from
+// its start until it is proved to be gone.
 func showCourse(h *history.History, f *history.FaultLife, now time.Duration) string {
-	r, began, ended := f.Resolved(), checker.ShowTime(f.Active), checker.ShowTime(f.End)
-	struck, over := ShowStruck(r), f.End >= 0 && f.End <= now
+	r, began, ended := f.Resolved(), checker.ShowTime(f.Start), checker.ShowTime(f.Healed)
+	struck, over := ShowStruck(r), f.Healed >= 0 && f.Healed <= now
 	switch {
 	case struck == "" && over:
 		return fmt.Sprintf("%s lasted from %s to %s", checker.FaultText(f), began, ended)
@@ -132,8 +141,8 @@ func showCourse(h *history.History, f *history.FaultLife, now time.Duration) str
 		return fmt.Sprintf("%s began at %s", checker.FaultText(f), began)
 	case len(r.Effects.Any(history.Crashed, history.Restarted)) > 0 && len(r.Effects[history.Down]) == 0:
 		return struck + " after " + began // at some time while the fault lasted
-	case over && restarts(h, f):
-		return fmt.Sprintf("%s at %s and restarted at %s", struck, began, ended)
+	case f.End >= 0 && f.End <= now && restarts(h, f):
+		return fmt.Sprintf("%s at %s and restarted at %s", struck, began, checker.ShowTime(f.End))
 	case over && !forgets(r):
 		return fmt.Sprintf("%s from %s to %s", struck, began, ended)
 	}

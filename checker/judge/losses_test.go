@@ -26,19 +26,19 @@ func TestJudge_LostWriteNamesFault(t *testing.T) {
 		want  string // end of the message
 	}{
 		{"power loss", life("power-loss", 100*time.Second, &yes, history.Down, history.PowerLost),
-			"which is older. Earlier: n1, n2 and n3 lost power at 101.000 s and restarted at 102.000 s."},
+			"which is older. Earlier: n1, n2 and n3 lost power at 100.000 s and restarted at 102.000 s."},
 		{"kill", life("kill", 100*time.Second, &yes, history.Down),
-			"which is older. Earlier: n1, n2 and n3 were killed at 101.000 s and restarted at 102.000 s."},
+			"which is older. Earlier: n1, n2 and n3 were killed at 100.000 s and restarted at 102.000 s."},
 		{"kill while the write is acknowledged", life("kill", 14500*time.Millisecond, &yes, history.Down),
-			"which is older. Earlier: n1, n2 and n3 were killed at 15.500 s and restarted at 16.500 s."},
+			"which is older. Earlier: n1, n2 and n3 were killed at 14.500 s and restarted at 16.500 s."},
 		{"kill before the write", life("kill", time.Second, &yes, history.Down),
-			"which is older. Earlier: n1, n2 and n3 were killed at 2.000 s and restarted at 3.000 s."},
+			"which is older. Earlier: n1, n2 and n3 were killed at 1.000 s and restarted at 3.000 s."},
 		{"kill without effect", life("kill", 100*time.Second, &no, history.Down), "which is older."},
 		{"pause", life("pause", 100*time.Second, &yes, history.Paused),
-			"which is older. Earlier: n1, n2 and n3 were paused from 101.000 s to 102.000 s."},
+			"which is older. Earlier: n1, n2 and n3 were paused from 100.000 s to 103.000 s."},
 		{"kill of an older history", history.FaultLife{F: "kill", ID: 1, Start: 100 * time.Second, Active: 101 * time.Second,
 			End: -1, Healed: -1, Events: []history.Fault{{ID: 1, Nodes: all[:1]}}},
-			"which is older. Earlier: n1 was killed at 101.000 s."},
+			"which is older. Earlier: n1 was killed at 100.000 s."},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := checkertest.Finals([]history.Operation{checkertest.Wrote("1", history.OK),

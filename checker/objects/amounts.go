@@ -130,6 +130,8 @@ func (k *key) wrongSum(r, base *op, least, most int64) *finding {
 	case base.ret != none || !grows:
 		if k.outOfReach(f, r, base, least, most); grows && r.n < least {
 			f.Name = checker.StaleRead
+		} else if grows && k.suspect(f) {
+			f.Message += ". An add may have taken effect twice"
 		}
 	case r.n < least:
 		f.Name = checker.StaleRead
@@ -139,10 +141,10 @@ func (k *key) wrongSum(r, base *op, least, most int64) *finding {
 			checker.ShowGap(f.Focus.CallTime-by.ReturnTime, "earlier"))
 		f.Proof = "a counter that only grows shows every add that was acknowledged before the read began."
 	default:
-		f.Name = k.surplus(r.n-most, r.ret)
 		f.Message = fmt.Sprintf("%s, although all adds that had been called by then have a sum of %d%s",
 			k.describe(r), most, k.apartFromFailed(r.ret))
 		f.Proof = "a counter never shows more than the sum of its adds, in any order of the operations."
+		k.nameSurplus(f, r, most)
 	}
 	return f
 }

@@ -37,7 +37,7 @@ func Counter(l checker.Limits) checker.Checker {
 		refute:     refuteCounter,
 		helps:      func(_, other *op) bool { return other.kind == counterRead },
 		passed:     func(k *key, state any, read *op) bool { return k.sums.down == 0 && state.(int64) > read.n },
-		checkFinal: checkFinalCounter,
+		checkFinal: checkEndOfCounter,
 		start:      func(*key) any { return int64(0) },
 		showState:  func(_ *key, state any) string { return fmt.Sprint(state) },
 		step: func(_ *key, state any, o *op) (any, bool) {
@@ -251,13 +251,13 @@ func (k *key) tooMuch(read int32) *finding {
 			f.Ops = append(f.Ops, k.source(o))
 		}
 	}
-	f.Name = k.surplus(r.n-asked, r.ret)
 	only := "no add"
 	if asked > 0 {
 		only = "only " + checker.ShowCount(int(asked), "add") + " of 1"
 	}
 	f.Message = fmt.Sprintf("%s, although %s had been called by then%s", k.describe(r), only, k.apartFromFailed(r.ret))
 	f.Proof = "a counter never shows more than the sum of its adds, in any order of the operations."
+	k.nameSurplus(f, r, asked)
 	return f
 }
 
@@ -289,20 +289,6 @@ func (k *key) belowNothing(read *op) *finding {
 			k.apartFromFailed(read.ret)),
 		Proof: "a counter without negative adds is never below 0.",
 	}
-}
-
-// surplus returns the name of the anomaly that makes a counter too great by an amount, before an
-// event. It is a duplicate apply if an add was sent several times. Otherwise it is a dirty read if
-// enough adds were refused. If no add had been called, none can have taken effect twice.
-func (k *key) surplus(by, event int64) string {
-	if !slices.ContainsFunc(k.ops, func(o op) bool { return o.kind == counterAdd && o.call < event }) {
-		return checker.DirtyRead
-	}
-	again := slices.ContainsFunc(k.ops, func(o op) bool { return o.kind == counterAdd && k.source(&o).Attempts() > 1 })
-	if _, refused := k.refused(event); by > max(int64(len(k.ops)), k.sums.up) || by <= refused && !again {
-		return checker.DirtyRead
-	}
-	return checker.DuplicateApply
 }
 
 // tooLittle returns the finding of a read that showed less than the counter certainly was when it

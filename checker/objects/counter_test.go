@@ -3,16 +3,18 @@ package objects
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/history"
 )
 
-// One add failed, and the counter is too great by one. If an add was sent several times, it took
-// effect twice. Otherwise the refused add took effect.
+// One add failed, and the counter is too great by one. Either add may be the cause, so the message
+// has both. An add that was sent several times decides the name.
 func TestCounter_Surplus(t *testing.T) {
-	for attempts, want := range map[int]string{0: checker.DirtyRead, 3: checker.DuplicateApply} {
+	for attempts, want := range map[int]string{0: checker.NonLinearizable, 3: checker.DuplicateApply} {
 		add := history.Operation{Process: 1, Key: "x", F: history.Add, Input: history.Int(1), Outcome: history.OK, Call: 0,
 			Return: 1}
 		if attempts > 0 {
@@ -25,7 +27,8 @@ func TestCounter_Surplus(t *testing.T) {
 			{Process: 2, Key: "x", F: history.Read, Output: history.Int(2), Outcome: history.OK, Call: 4, Return: 5},
 		}}
 		check := Counter(checker.Limits{}).Check(context.Background(), h)
-		if len(check.Anomalies) != 1 || check.Anomalies[0].Name != want {
+		if len(check.Anomalies) != 1 || check.Anomalies[0].Name != want ||
+			!strings.HasSuffix(check.Anomalies[0].Message, "a refused add counts, or another one took effect twice.") {
 			t.Errorf("an add in %d attempts: %+v, want %s", attempts, check.Anomalies, want)
 		}
 	}
@@ -115,5 +118,59 @@ func TestCounter_Overflow(t *testing.T) {
 	h.Operations[1].Outcome = history.Fail
 	if check := Counter(checker.Limits{}).Check(t.Context(), h); check.Verdict != checker.Valid {
 		t.Errorf("one add failed: %v: %s", check.Verdict, check.Message)
+	}
+}
+
+// Only the refused add fits a surplus that is smaller than any other add.
+func TestCounter_OnlyRefusedAddFits(t *testing.T) {
+	h := &history.History{Operations: script(t, "0 1 add 10\n2 3 add 3\n4 5 read - 13")}
+	h.Operations[1].Outcome = history.Fail
+	found := Counter(checker.Limits{}).Check(t.Context(), h).Anomalies
+	if len(found) != 1 || found[0].Name != checker.DirtyRead || strings.Contains(found[0].Message, "twice") {
+		t.Errorf("got %+v", found)
+	}
+}
+
+func TestCounter_SuspectsAddThatHung(t *testing.T) {
+	h := &history.History{Operations: script(t, "0 1 add 1\n2 3 add 1\n4 5 add 1\n6 7 add 1\n8 9 read - 5")}
+	for i := range h.Operations {
+		h.Operations[i].ReturnTime = time.Millisecond
+	}
+	h.Operations[1].ReturnTime = time.Second
+	found := Counter(checker.Limits{}).Check(t.Context(), h).Anomalies
+	if len(found) != 1 || found[0].Name != checker.DuplicateApply || fmt.Sprint(found[0].Suspects) != "[2]" {
+		t.Errorf("got %+v", found)
+	}
+}
+
+// Adds are lost if the reads of the whole system stay too low, even without final states.
+func TestCounter_LostForGood(t *testing.T) {
+	const low = "0 1 add 1\n2 3 add 1\n4 5 read - 1\n"
+	for name, c := range map[string]struct {
+		history, nodes string // nodes: one letter for each operation
+		looked         bool
+		want           string
+	}{
+		"one read":               {history: low, want: "stale-read 4"},
+		"one read after the run": {history: low, looked: true, want: "lost-write 4"},
+		"made up for":            {history: low + "6 7 read - 1\n8 9 read - 2", want: "stale-read 6"},
+		"goes on from too low":   {history: low + "6 7 add 1\n8 9 read - 2", want: "lost-write 4"},
+		"one node of three":      {history: "0 1 read - 0\n2 3 read - 0\n4 5 add 1\n6 7 read - 0\n8 9 read - 0", nodes: "abccc", want: "stale-read 8"},
+		"two nodes of three":     {history: "0 1 read - 0\n2 3 read - 0\n4 5 add 1\n6 7 read - 0\n8 9 read - 0", nodes: "abccb", want: "lost-write 6"},
+		"hidden by an open add":  {history: low + "6 9 add 1\n7 8 read - 2\n10 11 read - 2", want: "lost-write 4"},
+		"after a stale read":     {history: low + "6 7 read - 2\n8 9 add 1\n10 11 read - 2\n12 13 read - 2", want: "lost-write 10"},
+		"after an unknown add":   {history: "0 - add 5\n1 2 read - 5\n3 4 add 2\n5 6 read - 5\n7 8 read - 5", want: "lost-write 5"},
+	} {
+		h := &history.History{Operations: script(t, c.history)}
+		for i, node := range c.nodes {
+			h.Operations[i].Node = string(node)
+		}
+		if c.looked {
+			h.FinalLooks = &history.Looks{Keys: 1, Read: 1}
+		}
+		found := Counter(checker.Limits{}).Check(t.Context(), h).Anomalies
+		if len(found) != 1 || fmt.Sprint(found[0].Name, " ", found[0].Focus) != c.want {
+			t.Errorf("%s: got %+v, want %s", name, found, c.want)
+		}
 	}
 }

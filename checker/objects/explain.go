@@ -27,6 +27,7 @@ func (k *key) unordered(focus *op, ats []int32) *finding {
 	}
 	if k.object.explain == nil || !k.object.explain(k, f, focus, ats) {
 		f.Message = k.describe(focus) + k.fitsNoOrder(focus, ats)
+		k.suspectOpenWrite(f, focus, ats)
 	}
 	return f
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/engine"
 	"schism/history"
 )
 
@@ -33,6 +34,29 @@ func (k *key) outdated(f *finding, focus *op, ats []int32) bool {
 		}
 	}
 	return false
+}
+
+// suspectOpenWrite names the only write of a value that the focus saw as a possible cause, if the
+// proof shows that this value was seen and replaced before, while that write was open.
+func (k *key) suspectOpenWrite(f *finding, focus *op, ats []int32) {
+	has := func(is func(*op) bool) bool {
+		return slices.ContainsFunc(ats, func(at int32) bool { return is(&k.ops[at]) })
+	}
+	for _, seen := range focus.txn {
+		writers := k.writers(seen, focus.ret)
+		if seen.writes || len(writers) != 1 || !has(func(o *op) bool { return o == writers[0] }) {
+			continue
+		}
+		other := func(a access) bool { return a.register == seen.register && a.value != seen.value }
+		if has(func(between *op) bool {
+			return between.ret < min(focus.call, writers[0].ret) && slices.ContainsFunc(between.txn, other) &&
+				has(func(first *op) bool { return first.ret < between.call && slices.Contains(first.txn, seen) })
+		}) {
+			f.Suspect = k.source(writers[0])
+			f.Message += engine.ShowTwice(f.Suspect)
+			return
+		}
+	}
 }
 
 // writers returns all operations that may have written a value before an event.

@@ -103,5 +103,6 @@ func (k *key) ofTransactions(a checker.Anomaly) *finding {
 	if simple.Proof = ""; k.outdated(&simple, focus, ats) {
 		return &simple
 	}
+	k.suspectOpenWrite(f, focus, ats)
 	return f
 }

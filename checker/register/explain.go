@@ -28,6 +28,8 @@ type finding struct {
 	times int  // how often the value came back, for the kind cameBack
 	// stale is set if the focus saw a value older than an acknowledged write (with).
 	stale *stale
+	// back is set if a second effect of its write explains the value that the focus saw.
+	back *comeback
 }
 
 // Explain implements engine.Key.
@@ -46,10 +48,19 @@ func (j *judgement) explain(g *search.Guard, limit time.Duration) []*finding {
 	limit = min(limit, shrinkTime)
 	p := newProver(j.key, g)
 	var proved []*finding
+	var twice *finding
+	if j.chains != nil {
+		j.comebacks = j.chains.comebacks()
+		twice = j.chains.appliedTwice(j.comebacks)
+	}
+	certain := twice != nil && twice.name == checker.DuplicateApply
 	for _, f := range append(j.dirty(), j.stale()...) {
-		if p.shorten(f, limit/4) {
+		if (f.back == nil || !certain) && p.shorten(f, limit/4) {
 			proved = append(proved, f)
 		}
+	}
+	if certain || twice != nil && len(proved) == 0 {
+		proved = append(proved, twice)
 	}
 	if len(proved) > 0 {
 		return proved
@@ -139,17 +150,22 @@ func (j *judgement) dirty() []*finding {
 		kind: neverWritten}}
 }
 
-// stale finds the clearest stale read and the clearest lost write.
+// stale finds the clearest stale read and the clearest lost write. A comeback is no stale read, and
+// only counts as a loss if there is no other one.
 func (j *judgement) stale() []*finding {
 	var reads, losses []stale
+	back := func(s stale) *comeback { return j.comebacks[j.key.ops[s.read].from] }
 	for _, s := range j.key.staleness(j.chains, j.finals) {
 		j.Figures["stale_reads"]++
 		switch ownCAS := j.key.ops[s.read].kind == cas; {
 		case s.vanished, s.overwritten && ownCAS:
 			losses = append(losses, s)
-		case !s.overwritten:
+		case !s.overwritten && back(s) == nil:
 			reads = append(reads, s)
 		}
+	}
+	if others := slices.DeleteFunc(slices.Clone(losses), func(s stale) bool { return back(s) != nil }); len(others) > 0 {
+		losses = others
 	}
 	var found []*finding
 	for _, of := range []struct {
@@ -158,7 +174,7 @@ func (j *judgement) stale() []*finding {
 	}{{checker.LostWrite, losses}, {checker.StaleRead, reads}} {
 		if len(of.all) > 0 {
 			s := j.key.nearer(j.key.clearest(of.all))
-			f := &finding{name: of.name, key: j.key, focus: s.read, with: s.write, stale: &s}
+			f := &finding{name: of.name, key: j.key, focus: s.read, with: s.write, stale: &s, back: back(s)}
 			f.ops, f.short = j.proofOf(s)
 			found = append(found, f)
 		}

@@ -177,8 +177,9 @@ func TestGolden(t *testing.T) {
 				2.010 c4 ok
 				3.000 c7 n1 read x
 				3.003 c7 ok 12`,
-			want: "stale-read: Stale read: client 7 read x = 12 from n1 at 3.000 s, although client 4's write x = 13 had " +
-				"been acknowledged by n4 990 ms earlier.",
+			want: "non-linearizable: Not linearizable: x = 12 was read, replaced, and came back: client 7 read x = 12 from " +
+				"n1 at 1.100 s, then client 4 wrote x = 13 at n4 at 2.000 s, then client 7 read x = 12 from n1 at 3.000 s. " +
+				"The value is from client 3's write x = 12 at n4, which was still open and may have taken effect twice.",
 			ops: "[0 2 4 6]",
 		},
 		{
@@ -256,7 +257,7 @@ func TestGolden(t *testing.T) {
 			name: "reordered: no acknowledged write proves it",
 			history: `
 				1.000 c1 n1 write x 1
-				1.001 c1 info
+				1.001 c1 ok
 				1.002 c2 n1 write x 2
 				1.003 c2 info
 				2.000 c7 n1 read x
@@ -267,7 +268,7 @@ func TestGolden(t *testing.T) {
 				3.003 c7 ok 1`,
 			want: "reordered: Reordered: client 7 read x = 1 from n1 at 3.000 s, although client 8 had seen the newer " +
 				"x = 2 at n2, 997 ms earlier.",
-			ops: "[0 2 4 6 8]",
+			ops: "[0 2 6 8]",
 		},
 		{
 			name: "reordered along a chain of unknown cas",
@@ -298,7 +299,7 @@ func TestGolden(t *testing.T) {
 				3.000 c5 n1 read x
 				3.003 c5 ok 1`,
 			want: "stale-read: Stale read: client 5 read x = 1 from n1 at 3.000 s, although client 3's cas of x from 2 to 3 " +
-				"had been acknowledged by n1 1.93 s earlier.",
+				"had been acknowledged by n1 1.93 s earlier, and the only write of 1 had taken effect before that one.",
 			ops: "[0 1 2 6]",
 		},
 		{

@@ -51,6 +51,8 @@ type judgement struct {
 	finals   finals
 	chains   *valueChains
 	conflict *conflict // why the key is invalid, if that was found without a search
+	// comebacks are by value. They are only known while the key is explained.
+	comebacks map[int32]*comeback
 }
 
 func newJudgement(k *key) *judgement {

@@ -159,8 +159,7 @@ func newLosses(k *key, ages []int64, f finals) *losses {
 // value. Then w is missing in the sequence of values that the register went through. A read cannot
 // prove this, because it does not change the register.
 func (l *losses) overwrittenByCAS(w int32) bool {
-	later := sort.Search(len(l.key.ops), func(i int) bool { return l.key.ops[i].call > l.key.ops[w].ret })
-	return l.oldestReplaced[later] < l.key.ops[w].call
+	return l.oldestReplaced[l.key.calledAfter(l.key.ops[w].ret)] < l.key.ops[w].call
 }
 
 // neverSeenAgain reports whether all values that were seen from operation r on were older than w,

@@ -3,6 +3,7 @@ package register
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"schism/checker"
 	"schism/checker/engine"
@@ -17,17 +18,26 @@ func (f *finding) toEngine() *engine.Finding {
 	for _, at := range f.ops {
 		out.Ops = append(out.Ops, k.source(at))
 	}
+	if f.back != nil {
+		out.Suspect = k.source(f.back.write)
+	}
 	switch f.name {
+	case checker.DuplicateApply:
+		out.Message = fmt.Sprintf("%s%s took effect twice. On one node, %s", checker.ShowWrite(out.Suspect),
+			checker.ShowPlace("at", out.Suspect), f.showComeback())
 	case checker.DirtyRead:
 		out.Message = k.showAnswer(f.focus) + ", " + f.whyDirty(out)
 	case checker.StaleRead:
-		out.Message = k.showAnswer(f.focus) + ", although " + f.hadBeen()
+		out.Message = k.showAnswer(f.focus) + ", although " + f.hadBeen() + f.whyOlder()
 	case checker.LostWrite:
 		out.Message = f.loss()
 	case checker.Reordered:
 		out.Message = k.showAnswer(f.focus) + ", although " + f.hadSeen()
 	default:
 		out.Message = f.otherMessage()
+	}
+	if f.back != nil && f.name != checker.DuplicateApply {
+		out.Message += engine.ShowTwice(out.Suspect)
 	}
 	out.Proof = f.proof(len(out.Ops))
 	return out
@@ -39,6 +49,9 @@ func (k *key) showAnswer(at int32) string {
 	v, _ := k.shownValue(at)
 	when := " at " + checker.ShowTime(o.CallTime)
 	switch k.ops[at].kind {
+	case write:
+		return fmt.Sprintf("client %v wrote %s = %s%s%s", o.Process, k.name, checker.ShowValue(o.Input),
+			checker.ShowPlace("at", o), when)
 	case cas:
 		_, to, _ := history.SplitPair(o.Input)
 		return fmt.Sprintf("client %v's cas changed %s from %s to %s%s%s", o.Process, k.name, v, checker.ShowValue(to),
@@ -72,6 +85,32 @@ func (f *finding) hadBeen() string {
 			"earlier"))
 }
 
+// whyOlder says that the value of the focus is older than the newer write, if the two writes
+// overlap. Without it the sentence would describe a correct register.
+func (f *finding) whyOlder() string {
+	k := f.key
+	overlaps := func(at int32) bool {
+		o := &k.ops[at]
+		return o.writes() && o.to == k.ops[f.focus].from && o.ret > k.ops[f.with].call
+	}
+	if !k.unique || !slices.ContainsFunc(f.ops, overlaps) {
+		return ""
+	}
+	v, _ := k.shownValue(f.focus)
+	return ", and the only write of " + v + " had taken effect before that one"
+}
+
+// showComeback returns "x = 1 was read, replaced, and came back: ", and the operations that show it.
+func (f *finding) showComeback() string {
+	k := f.key
+	var steps []string
+	for _, at := range slices.Compact([]int32{f.back.seen, f.back.replaced, f.back.again}) {
+		steps = append(steps, k.showAnswer(at))
+	}
+	v, _ := k.shownValue(f.focus)
+	return fmt.Sprintf("%s = %s was read, replaced, and came back: %s", k.name, v, strings.Join(steps, ", then "))
+}
+
 func (f *finding) hadSeen() string {
 	o := f.key.source(f.with)
 	v, _ := f.key.shownValue(f.with)
@@ -84,7 +123,7 @@ func (f *finding) loss() string {
 	w, r := f.key.source(f.with), f.key.source(f.focus)
 	text := fmt.Sprintf("%s was acknowledged%s at %s, but %s %s",
 		checker.ShowWrite(w), checker.ShowPlace("by", w), checker.ShowTime(w.ReturnTime),
-		checker.ShowGap(r.CallTime-w.ReturnTime, "later"), f.key.showAnswer(f.focus))
+		checker.ShowGap(r.CallTime-w.ReturnTime, "later"), f.key.showAnswer(f.focus)) + f.whyOlder()
 	if f.stale.vanished && w.F != history.Delete {
 		text += ", no later read showed it, and no node held it at the end"
 	}
@@ -126,6 +165,8 @@ func (f *finding) otherMessage() string {
 	k := f.key
 	focus := k.source(f.focus)
 	switch {
+	case f.back != nil:
+		return f.showComeback()
 	case f.kind == casContradictsItself:
 		v, _ := k.shownValue(f.focus)
 		return fmt.Sprintf("client %v's cas of %s failed because it was not %s, and found %s", focus.Process, k.name, v, v)
@@ -163,7 +204,7 @@ func (f *finding) whyNotBack() string {
 		return fmt.Sprintf(", although %s, and no write of %s can have taken effect in between", k.showAnswer(f.with), v)
 	}
 	return fmt.Sprintf(", so %s had changed to %s at least %d times while no acknowledged write of it was open, "+
-		"although only %s of it without an answer had been called", k.name, v, f.times,
+		"although only %s of it without an answer had been called. One may have taken effect twice", k.name, v, f.times,
 		checker.ShowCount(f.times-1, "write"))
 }
 
