@@ -37,6 +37,9 @@ func newHead(in Input, c timeline, stories []story) head {
 		h.unknown(in)
 	}
 	h.Notes = notes(in)
+	if note := c.exitNote(in.Result); note != "" {
+		h.Notes = append(h.Notes, note)
+	}
 	return h
 }
 

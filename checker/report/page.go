@@ -89,14 +89,15 @@ func parts(v checker.Verdict, p *page) []part {
 	story, run, checks := part{"story", "What happened"}, part{"run", "Whole run"}, part{"checks", "Checks"}
 	all := []part{story, run, checks}
 	switch {
-	case p.Logs != nil && v != checker.Vacuous:
-		all = []part{story, {"logs", "Logs"}, run, checks}
 	case v == checker.Vacuous:
 		all = []part{{"broken", "What did not happen"}, checks, run}
 	case len(p.Stories)+len(p.Rest) == 0 && v == checker.Valid:
 		all = []part{checks, run}
 	case len(p.Stories)+len(p.Rest) == 0:
 		all = []part{run, checks}
+	}
+	if p.Logs != nil {
+		all = slices.Insert(all, 1, part{"logs", "Logs"})
 	}
 	if len(p.Table.Rows) > 0 {
 		all = append(all, part{"operations", "Operations"})

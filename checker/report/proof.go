@@ -15,6 +15,8 @@ type proofOp struct {
 	key   string // the key of the anomaly, because a final read has none
 	focus bool   // it broke the promise
 	rival bool   // the focus contradicts it
+	// suspect is true if it may have taken effect twice.
+	suspect bool
 	// elements are those that the proof appends or adds: the part of a long list that matters.
 	elements []string
 }
@@ -25,7 +27,8 @@ func proof(h *history.History, a checker.Anomaly) []proofOp {
 	var ops []proofOp
 	for _, call := range a.Ops {
 		if op := h.Operation(call); op != nil {
-			ops = append(ops, proofOp{Operation: *op, key: a.Key, focus: call == a.Focus})
+			ops = append(ops, proofOp{Operation: *op, key: a.Key, focus: call == a.Focus,
+				suspect: slices.Contains(a.Suspects, call)})
 		}
 	}
 	slices.SortFunc(ops, func(a, b proofOp) int { return cmp.Compare(a.Call, b.Call) })

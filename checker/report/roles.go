@@ -132,7 +132,8 @@ func roleOf(all []strip, node string, t time.Duration) stretch {
 
 // leadership is the time of one node as leader of one term.
 type leadership struct {
-	node string
+	node  string
+	again bool // it led before it fell silent, and may never have stepped down
 	stretch
 }
 
@@ -140,7 +141,12 @@ type leadership struct {
 func leaderships(all []strip) []leadership {
 	var out []leadership
 	for _, s := range all {
+		var heard stretch // the last role that the node reported
 		for i, x := range s.stretches {
+			again := heard.role == roleLeader && heard.term == x.term
+			if x.role != roleDown && x.role != rolePaused {
+				heard = x
+			}
 			if x.role != roleLeader {
 				continue
 			}
@@ -150,7 +156,7 @@ func leaderships(all []strip) []leadership {
 			if i == 1 && s.stretches[0].role == "" && x.from < time.Second { // the first poll shows no change
 				x.from = 0
 			}
-			out = append(out, leadership{s.node, x})
+			out = append(out, leadership{s.node, again, x})
 		}
 	}
 	slices.SortStableFunc(out, func(a, b leadership) int { return int(a.from - b.from) })

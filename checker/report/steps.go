@@ -60,6 +60,13 @@ func (c timeline) operationStep(s story, o proofOp) step {
 			{atNode(o) + " waits. ", ""}, {s.conclusion(), "strong"}}}
 	case o.focus:
 		return c.focusStep(s, o)
+	case o.suspect:
+		waits := " is answered after " + span(o.ReturnTime-o.CallTime)
+		if o.noAnswer() {
+			waits = " gets no answer"
+		}
+		return step{at: o.CallTime, text: []fragment{{possessive(o), ""}, {o.words(), "strong"},
+			{atNode(o) + " begins, and" + waits + ". It may take effect twice.", ""}}}
 	case o.F == history.FinalRead:
 		return step{at: o.ReturnTime, text: []fragment{{"At the end ", ""}, {name(o.Node), "strong"}, {" holds ", ""},
 			{o.equation(), o.class()}, {".", ""}}}
@@ -217,7 +224,8 @@ func (c timeline) struck(f history.FaultLife) []fragment {
 		}
 		t = append(t, fragment{plain(text) + ".", ""})
 	default:
-		t = append(t, fragment{ellipsis(plain(all.What), 80) + ".", ""})
+		rest := strings.TrimPrefix(checker.FaultText(&f), f.F) // " of 200ms on n1->n2"
+		t = []fragment{{upper(plain(f.F)), "strong"}, {ellipsis(plain(rest), 80) + ".", ""}}
 	}
 	return t
 }
@@ -247,10 +255,13 @@ func healed(f history.FaultLife) []fragment {
 	if all.Load != "" {
 		return []fragment{{"The clients send as before.", ""}}
 	}
-	return []fragment{{"The " + plain(f.F) + " is healed.", ""}}
+	if f.F == "partition" {
+		return []fragment{{"The partition is healed.", ""}}
+	}
+	return []fragment{{"The fault is over: " + ellipsis(plain(checker.FaultText(&f)), 80) + ".", ""}}
 }
 
-// leaderSteps are the new leaders in the window, with the nodes that still believed they led.
+// leaderSteps are the new leaders in the window, with the other nodes that claimed to lead.
 func (c timeline) leaderSteps(s story) []step {
 	var all []step
 	for _, r := range c.leaderships {
@@ -258,10 +269,19 @@ func (c timeline) leaderSteps(s story) []step {
 			continue
 		}
 		t := []fragment{{name(r.node) + " leads" + ofTerm("", r.term) + ".", "strong"}}
+		if r.again {
+			t[0].Text = name(r.node) + " answers as leader" + ofTerm(" of", r.term) + " again."
+		}
 		for _, other := range c.strips {
-			if o := other.at(r.from); other.node != r.node && o.role == roleLeader {
-				t = append(t, fragment{" " + name(other.node) + " still believes it leads" + ofTerm("", o.term) + ".", ""})
+			o := other.at(r.from)
+			if other.node == r.node || o.role != roleLeader {
+				continue
 			}
+			claim := " also claims to lead"
+			if o.term < r.term || o.term+r.term == 0 && o.alone && !r.alone { // it is known to be outdated
+				claim = " still believes it leads"
+			}
+			t = append(t, fragment{" " + name(other.node) + claim + ofTerm("", o.term) + ".", ""})
 		}
 		all = append(all, step{at: r.from, text: t, rank: 2, about: true})
 	}

@@ -75,8 +75,8 @@ func (c timeline) storyOf(a checker.Anomaly) (s story, ok bool) {
 // hundreds of similar adds.
 const mostDrawn = 8
 
-// selectOperations selects the two operations that contradict each other, and the last ones that
-// were called before the focus.
+// selectOperations selects the two operations that contradict each other, the suspects, and the last
+// ones that were called before the focus.
 func selectOperations(all []proofOp) []proofOp {
 	if len(all) <= mostDrawn {
 		return all
@@ -84,12 +84,12 @@ func selectOperations(all []proofOp) []proofOp {
 	focus := focusOf(all)
 	var some []proofOp
 	for _, o := range slices.Backward(all) {
-		if o.focus || o.rival || o.Call == focus.Call {
+		if o.focus || o.rival || o.suspect || o.Call == focus.Call {
 			some = append(some, o)
 		}
 	}
 	for _, o := range slices.Backward(all) {
-		if len(some) < mostDrawn && o.Call < focus.Call && !o.rival {
+		if len(some) < mostDrawn && o.Call < focus.Call && !o.rival && !o.suspect {
 			some = append(some, o)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/logline"
 )
 
 // advance holds the widths of the printable ASCII characters, from the space on, in hundredths of
@@ -71,7 +72,8 @@ const (
 	maxName  = 24
 )
 
-func plain(s string) string { return history.Plain(s) }
+// plain also removes colours, because messages quote lines of logs.
+func plain(s string) string { return history.Plain(logline.WithoutColours(s)) }
 func name(s string) string  { return ellipsis(history.PlainLine(s), maxName) }
 func value(s string) string { return ellipsis(history.PlainLine(s), maxValue) }
 

@@ -13,6 +13,8 @@ type wholeView struct {
 	Caption    string
 	Faults     []faultRow
 	MoreFaults int
+	Exits      []logRow
+	MoreExits  int
 }
 
 // faultRow is the table row of a fault.
@@ -40,6 +42,8 @@ func (c timeline) whole(stories []story) wholeView {
 		}
 		v.Faults = append(v.Faults, newFaultRow(f))
 	}
+	exits := c.exits()
+	v.Exits, v.MoreExits = exits[:min(len(exits), maxRows)], max(0, len(exits)-maxRows)
 	return v
 }
 

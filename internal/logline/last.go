@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Last returns the last line of a text that is not empty.
+// Last returns the last line of a text that is not empty, without colours.
 func Last(text string) string {
-	text = strings.TrimSpace(text)
+	text = strings.TrimSpace(WithoutColours(text))
 	return strings.TrimSpace(text[strings.LastIndexByte(text, '\n')+1:])
 }
 

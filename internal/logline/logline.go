@@ -18,7 +18,7 @@ const Wildcard = "*"
 const longest = 160
 
 var (
-	colour = lazy.Regexp("\x1b\\[[0-9;]*[A-Za-z]")
+	colour = lazy.Regexp(`\x1b(\[[0-9;:?]*[A-Za-z]|\(B)`)
 	word   = lazy.Regexp(`[\pL\pN]+`)
 	// wildcards matches masked words with nothing but signs between them, such as a time or a list.
 	wildcards = lazy.Regexp(`-?\*(?:[^\pL\pN*]*\*)*`)
@@ -27,11 +27,14 @@ var (
 )
 
 // Clean returns a line as a terminal shows it: without colours and without its line break.
-func Clean(line string) string {
-	if strings.Contains(line, "\x1b") {
-		line = colour().ReplaceAllString(line, "")
+func Clean(line string) string { return strings.TrimRight(WithoutColours(line), "\r\n") }
+
+// WithoutColours removes the codes that colour a text in a terminal.
+func WithoutColours(text string) string {
+	if !strings.Contains(text, "\x1b") {
+		return text
 	}
-	return strings.TrimRight(line, "\r\n")
+	return colour().ReplaceAllString(text, "")
 }
 
 // Kind masks what varies in a line or in the name of a file: "n2 leads in term 7" is of the kind

@@ -97,3 +97,9 @@ func TestLastOf(t *testing.T) {
 		}
 	}
 }
+
+func TestLast_WithoutColours(t *testing.T) {
+	if got := Last("first\n\x1b[90m12:00\x1b[0m failed\n\x1b[0m\n"); got != "12:00 failed" {
+		t.Errorf("got %q", got)
+	}
+}

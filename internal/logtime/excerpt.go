@@ -66,18 +66,9 @@ type part struct {
 // Read returns an excerpt of the logs in a run's directory. It is empty if the run has no stamps.
 func Read(dir fs.FS, q Query) Excerpt {
 	var e Excerpt
-	r := reader{dir: dir, q: q, logs: make(map[string]*io.SectionReader), kinds: make(map[string]*Kind),
-		similar: make(map[uint64]*Kind), buffer: bufio.NewReaderSize(nil, longestPart)}
+	r := newReader(dir, q)
 	for _, node := range q.Nodes {
-		file, err := dir.Open(filepath.ToSlash(history.RunDir(".").NodeLog(node)))
-		if err != nil {
-			continue
-		}
-		defer file.Close()
-		info, err := file.Stat()
-		if at, ok := file.(io.ReaderAt); ok && err == nil {
-			r.logs[node] = io.NewSectionReader(at, 0, info.Size())
-		}
+		defer r.open(node)()
 	}
 	inside, outside := r.parts()
 	slices.SortStableFunc(inside, func(a, b part) int { return cmp.Compare(q.distance(a.at), q.distance(b.at)) })
@@ -122,6 +113,24 @@ type reader struct {
 	kinds   map[string]*Kind
 	similar map[uint64]*Kind // by the hash of a line without its numbers
 	buffer  *bufio.Reader
+}
+
+func newReader(dir fs.FS, q Query) *reader {
+	return &reader{dir: dir, q: q, logs: make(map[string]*io.SectionReader), kinds: make(map[string]*Kind),
+		similar: make(map[uint64]*Kind), buffer: bufio.NewReaderSize(nil, longestPart)}
+}
+
+// open adds the log of a node, if it can be read. It returns the function that closes it.
+func (r *reader) open(node string) func() {
+	file, err := r.dir.Open(filepath.ToSlash(history.RunDir(".").NodeLog(node)))
+	if err != nil {
+		return func() {}
+	}
+	info, err := file.Stat()
+	if at, ok := file.(io.ReaderAt); ok && err == nil {
+		r.logs[node] = io.NewSectionReader(at, 0, info.Size())
+	}
+	return func() { file.Close() }
 }
 
 // parts reads the stamps, as far as they make sense: a run that was killed may have torn the last.

@@ -1,0 +1,53 @@
+package logtime
+
+import (
+	"cmp"
+	"io/fs"
+	"slices"
+
+	"schism/internal/lazy"
+)
+
+// endBytes is how much of a log counts as its end.
+const endBytes = 256 << 10
+
+// An end has this many of the last kinds of lines, and this many errors.
+const lastKinds, mostErrors = 4, 4
+
+// Ending is a kind of line at the end of a log. Line is its last one, and Kind.Inside their number.
+type Ending struct {
+	Line
+	Error bool // it reads like an error or a warning
+}
+
+var trouble = lazy.Regexp(`(?i)\b(e(rr|rror|rro)|wa?rn|warning|fatal|ftl|crit\w*|emerg?|panic\w*|fail\w*|cannot|` +
+	`can't|could not|unable|corrupt\w*|invalid|segmentation|abort\w*|assert\w*|\w*exception)\b|\w(?-i:Error)\b`)
+
+// End returns how the log of a node ends, in the order of the log: its last lines, and the errors
+// that it repeats most. It needs no stamps, so the lines have no times.
+func End(dir fs.FS, node string, nodes []string) []Ending {
+	r := newReader(dir, Query{Nodes: nodes})
+	defer r.open(node)()
+	log := r.logs[node]
+	if log == nil {
+		return nil
+	}
+	last := make(map[*Kind]Line)
+	for offset, text := range r.lines(part{node: node, from: max(0, log.Size()-endBytes), to: log.Size()}) {
+		kind := r.kind(text)
+		kind.Inside++
+		last[kind] = Line{Node: node, Text: text, Kind: kind, Offset: offset}
+	}
+	var all []Ending
+	for _, l := range last {
+		all = append(all, Ending{l, trouble().MatchString(l.Text)})
+	}
+	inOrder := func(a, b Ending) int { return cmp.Compare(a.Offset, b.Offset) }
+	slices.SortFunc(all, inOrder)
+	split := max(0, len(all)-lastKinds)
+	errors := slices.DeleteFunc(slices.Clone(all[:split]), func(e Ending) bool { return !e.Error })
+	slices.SortStableFunc(errors, func(a, b Ending) int { return cmp.Compare(a.Kind.Inside, b.Kind.Inside) })
+	all = append(errors[max(0, len(errors)-mostErrors):], all[split:]...)
+	slices.SortFunc(all, inOrder)
+	return all
+}
