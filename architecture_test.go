@@ -58,7 +58,8 @@ var imports = []struct {
 		"schism/history", "schism/history/importers", "schism/checker/...", "schism/configs/strictyaml",
 		"schism/internal/models/...",
 	}},
-	{"schism/checker/report", []string{"schism/history", "schism/checker/...", "schism/internal/logtime"}},
+	{"schism/checker/report", []string{"schism/history", "schism/checker/...", "schism/internal/logtime",
+		"schism/internal/logline"}},
 	{"schism/checker/...", []string{"schism/history", "schism/checker/..."}},
 	{"schism/nemesis/...", []string{
 		"schism/clock", "schism/cluster", "schism/cluster/templates", "schism/configs/strictyaml", "schism/history",

@@ -129,8 +129,8 @@ func showCauses(h *history.History, a checker.Anomaly) string {
 	return " " + when + ": " + strings.Join(parts, "; ") + "."
 }
 
-// showCourse describes a fault as far as it had come at a time. As in the report, a fault lasts from
-// its start until it is proved to be gone.
+// showCourse describes a fault as far as it had come at a time. As in the report, a fault lasts
+// from its start until it is proved to be gone.
 func showCourse(h *history.History, f *history.FaultLife, now time.Duration) string {
 	r, began, ended := f.Resolved(), checker.ShowTime(f.Start), checker.ShowTime(f.Healed)
 	struck, over := ShowStruck(r), f.Healed >= 0 && f.Healed <= now

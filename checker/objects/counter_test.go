@@ -121,13 +121,19 @@ func TestCounter_Overflow(t *testing.T) {
 	}
 }
 
-// Only the refused add fits a surplus that is smaller than any other add.
-func TestCounter_OnlyRefusedAddFits(t *testing.T) {
-	h := &history.History{Operations: script(t, "0 1 add 10\n2 3 add 3\n4 5 read - 13")}
-	h.Operations[1].Outcome = history.Fail
-	found := Counter(checker.Limits{}).Check(t.Context(), h).Anomalies
-	if len(found) != 1 || found[0].Name != checker.DirtyRead || strings.Contains(found[0].Message, "twice") {
-		t.Errorf("got %+v", found)
+// The amounts can rule out one of the two causes of a surplus. The second add is refused.
+func TestCounter_OneCauseFits(t *testing.T) {
+	for text, want := range map[string]string{
+		"0 1 add 10\n2 3 add 3\n4 5 read - 13": checker.DirtyRead,
+		"0 1 add 2\n2 3 add 3\n4 5 read - 5":   checker.DirtyRead,
+		"0 1 add 2\n2 3 add 9\n4 5 read - 4":   checker.DuplicateApply,
+	} {
+		h := &history.History{Operations: script(t, text)}
+		h.Operations[1].Outcome = history.Fail
+		found := Counter(checker.Limits{}).Check(t.Context(), h).Anomalies
+		if len(found) != 1 || found[0].Name != want || strings.Contains(found[0].Message, "Either") {
+			t.Errorf("%s: got %+v, want %s", text, found, want)
+		}
 	}
 }
 
@@ -146,6 +152,7 @@ func TestCounter_SuspectsAddThatHung(t *testing.T) {
 // Adds are lost if the reads of the whole system stay too low, even without final states.
 func TestCounter_LostForGood(t *testing.T) {
 	const low = "0 1 add 1\n2 3 add 1\n4 5 read - 1\n"
+	const twoReads = "0 1 read - 0\n2 3 read - 0\n4 5 add 1\n6 7 read - 0\n8 9 read - 0"
 	for name, c := range map[string]struct {
 		history, nodes string // nodes: one letter for each operation
 		looked         bool
@@ -155,11 +162,13 @@ func TestCounter_LostForGood(t *testing.T) {
 		"one read after the run": {history: low, looked: true, want: "lost-write 4"},
 		"made up for":            {history: low + "6 7 read - 1\n8 9 read - 2", want: "stale-read 6"},
 		"goes on from too low":   {history: low + "6 7 add 1\n8 9 read - 2", want: "lost-write 4"},
-		"one node of three":      {history: "0 1 read - 0\n2 3 read - 0\n4 5 add 1\n6 7 read - 0\n8 9 read - 0", nodes: "abccc", want: "stale-read 8"},
-		"two nodes of three":     {history: "0 1 read - 0\n2 3 read - 0\n4 5 add 1\n6 7 read - 0\n8 9 read - 0", nodes: "abccb", want: "lost-write 6"},
+		"one node of three":      {history: twoReads, nodes: "abccc", want: "stale-read 8"},
+		"two nodes of three":     {history: twoReads, nodes: "abccb", want: "lost-write 6"},
 		"hidden by an open add":  {history: low + "6 9 add 1\n7 8 read - 2\n10 11 read - 2", want: "lost-write 4"},
-		"after a stale read":     {history: low + "6 7 read - 2\n8 9 add 1\n10 11 read - 2\n12 13 read - 2", want: "lost-write 10"},
-		"after an unknown add":   {history: "0 - add 5\n1 2 read - 5\n3 4 add 2\n5 6 read - 5\n7 8 read - 5", want: "lost-write 5"},
+		"after a stale read": {history: low + "6 7 read - 2\n8 9 add 1\n10 11 read - 2\n12 13 read - 2",
+			want: "lost-write 10"},
+		"after an unknown add": {history: "0 - add 5\n1 2 read - 5\n3 4 add 2\n5 6 read - 5\n7 8 read - 5",
+			want: "lost-write 5"},
 	} {
 		h := &history.History{Operations: script(t, c.history)}
 		for i, node := range c.nodes {

@@ -10,8 +10,8 @@ import (
 	"schism/history"
 )
 
-// checkEndOfCounter compares the final states of the nodes with the sum of all adds, or else the last
-// reads. It only judges counters whose amounts are all above zero. For others it would need an
+// checkEndOfCounter compares the final states of the nodes with the sum of all adds, or else the
+// last reads. It only judges counters whose amounts are all above zero. For others it would need an
 // order.
 func checkEndOfCounter(k *key, found []*finding) []*finding {
 	var least, most int64 // the sum of the acknowledged adds, and the sum of all that may have happened

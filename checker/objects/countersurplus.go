@@ -12,35 +12,40 @@ import (
 // An add that counts twice is a duplicate apply, and a refused add that counts is a dirty read. If
 // both fit, the message has both, and only an add that was sent several times decides the name.
 func (k *key) nameSurplus(f *finding, read *op, most int64) {
-	var acked, least int64 // the sum that the read had to show, and the smallest add
-	again := false
-	for i := range k.ops {
-		o := &k.ops[i]
+	room := read.n // what the read shows beyond the adds that it had to show
+	var adds []op
+	var step int64 // all their amounts are multiples of it
+	for _, o := range k.ops {
 		if o.kind != counterAdd || o.call > read.ret || o.n == 0 {
 			continue
 		}
+		adds, step = append(adds, o), gcd(step, o.n)
 		if o.ret < read.call {
-			acked += o.n
+			room -= o.n
 		}
-		if least == 0 || o.n < least {
-			least = o.n
-		}
-		again = again || k.source(o).Attempts() > 1
 	}
+	fits := func(o op) bool { return o.call < read.ret && o.n > 0 && o.n <= room }
 	by := read.n - most
-	_, refused := k.refused(read.ret)
-	twice := least > 0 && least <= read.n-acked && by <= max(int64(len(k.ops)), k.sums.up)
-	if f.Name = checker.DirtyRead; !twice {
+	f.Name = checker.DirtyRead
+	if !slices.ContainsFunc(adds, fits) || read.n%step != 0 || by > max(int64(len(k.ops)), k.sums.up) {
 		return
 	}
+	f.Name = checker.DuplicateApply
 	k.suspect(f)
-	if f.Name = checker.DuplicateApply; by > refused {
+	if _, refused := k.refused(read.ret); by > refused || !slices.ContainsFunc(k.fails, fits) {
 		return
 	}
 	f.Message += ". Either a refused add counts, or another one took effect twice"
-	if !again {
+	if !slices.ContainsFunc(adds, func(o op) bool { return k.source(&o).Attempts() > 1 }) {
 		f.Name = checker.NonLinearizable
 	}
+}
+
+func gcd(a, b int64) int64 {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
 }
 
 // suspect marks the add of a finding that most likely took effect twice, and reports whether there

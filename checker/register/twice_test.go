@@ -15,7 +15,8 @@ func TestComeback(t *testing.T) {
 	read := func(at int, node string, v int) string {
 		return fmt.Sprintf("%d c2 %s read x\n%d.1 c2 ok %d\n", at, node, at, v)
 	}
-	const acked, possible = "20 c1 ok", "client 1's write x = 1 at n1, which was still open and may have taken effect twice."
+	const acked = "20 c1 ok"
+	const possible = "client 1's write x = 1 at n1, which was still open and may have taken effect twice."
 	oneNode := replaced + read(4, "n2", 2) + read(5, "n2", 1)
 	for name, c := range map[string]struct {
 		history   string

@@ -100,7 +100,7 @@ func (f *finding) whyOlder() string {
 	return ", and the only write of " + v + " had taken effect before that one"
 }
 
-// showComeback returns "x = 1 was read, replaced, and came back: ", and the operations that show it.
+// showComeback returns "x = 1 was read, replaced, and came back: ", and the operations for that.
 func (f *finding) showComeback() string {
 	k := f.key
 	var steps []string

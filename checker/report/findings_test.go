@@ -31,7 +31,8 @@ func staleAfter(t *testing.T, tape *tape) string {
 	tape.op(op{p: 2, node: "n1", f: history.Read, key: "x", from: 9, to: 9.1})
 	h := tape.history(t)
 	write, read := h.Operations[0].Call, h.Operations[1].Call
-	return Markdown(invalid(h, checker.Anomaly{Name: checker.StaleRead, Key: "x", Ops: []int64{write, read}, Focus: read}))
+	a := checker.Anomaly{Name: checker.StaleRead, Key: "x", Ops: []int64{write, read}, Focus: read}
+	return Markdown(invalid(h, a))
 }
 
 // A leader that answers again after a silence has not replaced the one that was elected meanwhile.

@@ -75,8 +75,8 @@ func (c timeline) storyOf(a checker.Anomaly) (s story, ok bool) {
 // hundreds of similar adds.
 const mostDrawn = 8
 
-// selectOperations selects the two operations that contradict each other, the suspects, and the last
-// ones that were called before the focus.
+// selectOperations selects the two operations that contradict each other, the suspects, and the
+// last ones that were called before the focus.
 func selectOperations(all []proofOp) []proofOp {
 	if len(all) <= mostDrawn {
 		return all
