@@ -16,6 +16,7 @@ type Result struct {
 	Choice     Choice    `json:"choice,omitempty"`
 	Why        []string  `json:"why,omitempty"`       // why the result is not as expected, vacuous or unknown
 	Incidents  []string  `json:"incidents,omitempty"` // what happened to the cluster without an order of the schedule
+	Notes      []Note    `json:"notes,omitempty"`     // what the verdict does not say by itself, the worst first
 	Anomalies  []Anomaly `json:"anomalies"`           // of all checks, worst first
 	Checks     []Check   `json:"checks"`              // each checker's own verdict
 	Worth      []Worth   `json:"worth"`               // the conditions that make the run meaningful
@@ -28,6 +29,20 @@ type Result struct {
 	// Tested is what the nodes ran, with the system's name and version.
 	Tested []history.Tested `json:"tested,omitempty"`
 }
+
+// Note is something that a reader must know beside the verdict of a run.
+type Note struct {
+	Kind string `json:"kind"`
+	Text string `json:"text"`
+}
+
+// The kinds of notes.
+const (
+	NoteOutage        = "outage"         // a connected, healthy majority served nothing for long
+	NoteNotUnderstood = "not-understood" // the scenario does not describe many of the answers
+	NoteExits         = "exits"          // nodes exited, and a fault explains that
+	NoteNotShown      = "not-shown"      // some nodes were not shown to hold new writes
+)
 
 // Worth is one condition that makes a run meaningful. If one does not hold, the run is vacuous.
 type Worth struct {

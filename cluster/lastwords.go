@@ -51,6 +51,10 @@ const mostOfLog = 1 << 20
 // crash matches the line before the stack traces of a Go program that crashed.
 var crash = lazy.Regexp(`(?m)^(panic: |fatal error: |SIG[A-Z]+: ).*$`)
 
+// rustPanic matches the place of a panic in Rust, and its message. Since Rust 1.73 that has a line
+// of its own. A program may outlive the panic of a thread, so it counts only near the end of a log.
+var rustPanic = lazy.Regexp(`(?m)^thread .* panicked at (.*:\n)?.*$`)
+
 // denied matches a line in which the machine denies a process what it needs. Many programs print a
 // stack trace or a farewell after it, which is shorter than afterDenial bytes.
 var denied = lazy.Regexp(`(?mi)^.*(address (already )?in use|EADDRINUSE|no space left on device|` +
@@ -77,6 +81,9 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	}
 	if line := crash().Find(text); line != nil {
 		return string(line)
+	}
+	if lines := rustPanic().Find(text[max(0, len(text)-afterDenial):]); lines != nil {
+		return strings.ReplaceAll(string(lines), "\n", " ")
 	}
 	if all := causedBy().FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
 		return string(all[len(all)-1][1])

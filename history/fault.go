@@ -51,13 +51,13 @@ const Incident = "incident"
 // protocol. Its other answers may be wrong, too, so that the run proves nothing.
 const ClientProtocol = "client-protocol"
 
-// NotBack is the value of an Incident at the end of a run: a fault had started the node again, and
-// it runs, but it still does not serve, although it has had every chance.
-const NotBack = "not-back"
-
-// NotRecovered is the value of an Incident like NotBack, about any other node that does not serve
-// or follow. Without a node, it is about the whole cluster.
+// NotRecovered is the value of an Incident at the end of a run: a node runs, but it still does not
+// serve, follow or take writes, although it has had every chance. Without a node, it is about the
+// whole cluster.
 const NotRecovered = "not-recovered"
+
+// NotBack is what older histories have instead of NotRecovered, if a fault had restarted the node.
+const NotBack = "not-back"
 
 // Interrupted is the F of a Nemesis event that records that the run was ended early. Error says
 // when. Such a run is vacuous at best, because the interesting part may have been still to come.
@@ -123,27 +123,6 @@ type Refusal struct {
 	Upgrade string `json:"upgrade,omitempty"`
 
 	At time.Duration `json:"-"` // time of the event
-}
-
-// Exited is the F of a Nemesis event that records that a node exited, although nothing had ordered
-// it. The value is an Exit. Histories from before it have an Incident instead.
-const Exited = "exited"
-
-// Exit says how a node exited.
-type Exit struct {
-	Status string `json:"status"`           // "exit status 2"
-	Signal int    `json:"signal,omitempty"` // that ended it; 0: none
-	// Words is the line of its log that best explains the exit.
-	Words string `json:"words,omitempty"`
-	// NoMemory is true if the system killed a process for lack of memory at that time.
-	NoMemory bool `json:"no_memory,omitempty"`
-	// Excuse is why the runtime doubts that the node is to blame.
-	Excuse string `json:"excuse,omitempty"`
-
-	Node  string        `json:"-"`
-	Text  string        `json:"-"` // "n1 exited unexpectedly, exit status 2: panic: no leader"
-	At    time.Duration `json:"-"` // time of the event
-	Event int64         `json:"-"` // its index
 }
 
 // FaultOf decodes the value of a Nemesis event. ok is false for events that are not about a fault.

@@ -21,6 +21,7 @@ type History struct {
 	Stalls       []Event        // Observer events with F StallSeen, in order
 	Behind       []Event        // Observer events with F Behind, in order
 	FinalLooks   *Looks         // nil: the run did not end with such reads
+	NotShown     []string       // the nodes of that event
 	Announced    []Announcement // by failpoints, in order
 	Holders      []Holders      // in the order in which they were counted
 	Refusals     []Refusal      // by nodes whose logs were damaged, in order
@@ -208,6 +209,8 @@ func (c *collector) add(e *Event) error {
 		c.h.Stalls = append(c.h.Stalls, *e)
 	case e.Process == Observer && e.F == Behind:
 		c.h.Behind = append(c.h.Behind, *e)
+	case e.Process == Observer && e.F == NotShown:
+		return json.Unmarshal(e.Value, &c.h.NotShown)
 	case e.Process == Observer && e.F == FinalLooks:
 		var l Looks
 		if json.Unmarshal(e.Value, &l) == nil { // an event that cannot be read does not count

@@ -33,7 +33,12 @@ type Rare struct {
 	// last.
 	Attempts int
 	Name     string // in the scenario, if the operation is part of the schedule
+	asked    string // the node of the invocation, if it sent the client on to another one
 }
+
+// Asked is the node that the client asked. Node differs from it if the client followed a redirect.
+// A client that retries chooses its nodes itself, so both are then the node that answered last.
+func (op *Operation) Asked() string { return cmp.Or(op.rare().asked, op.Node) }
 
 // Found is the value that a cas found instead of the expected one; nil if not known.
 func (op *Operation) Found() Value { return op.rare().Found }
@@ -172,8 +177,12 @@ func invoked(e *Event) Operation {
 
 func (op *Operation) complete(e *Event) {
 	op.Outcome, op.Error = e.Kind, e.Error
-	if e.Found != nil || e.Attempts != 0 {
-		op.Rare = &Rare{Found: e.Found, Attempts: e.Attempts, Name: op.Name()}
+	asked := ""
+	if e.Node != "" && e.Node != op.Node && e.Attempts == 0 {
+		asked = op.Node
+	}
+	if e.Found != nil || e.Attempts != 0 || asked != "" {
+		op.Rare = &Rare{Found: e.Found, Attempts: e.Attempts, Name: op.Name(), asked: asked}
 	}
 	op.Return, op.ReturnTime = e.Index, e.At()
 	if e.Node != "" {

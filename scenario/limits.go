@@ -18,6 +18,7 @@ import (
 func (s *Scenario) LivenessLimits() liveness.Limits {
 	l := s.Limits
 	l.Stall = cmp.Or(l.Stall, s.ElectionTimeout()/2, liveness.UsualStall)
+	l.Outage = s.longestOutage()
 	return l
 }
 

@@ -12,6 +12,9 @@ import (
 type Timeouts struct {
 	// Election is how long the nodes wait for their leader before they choose another one.
 	Election time.Duration `yaml:"election,omitempty"`
+	// Failover is how long writes stop when the leader fails. It says that any majority of the nodes
+	// must serve.
+	Failover time.Duration `yaml:"failover,omitempty"`
 	// Slowest is the longest time after which a node gives up, tries again, or drops another node.
 	Slowest time.Duration `yaml:"slowest,omitempty"`
 }
@@ -37,11 +40,23 @@ func (s *Scenario) Slowest() time.Duration {
 		start = 30 * time.Second
 	}
 	start = cmp.Or(s.Cluster.Options.Program("schism").Ready.Within, start)
-	return max(30*time.Second, start, rounds*s.ElectionTimeout(), s.Timeouts.Slowest)
+	return max(30*time.Second, start, rounds*s.ElectionTimeout(), rounds*s.Timeouts.Failover, s.Timeouts.Slowest)
+}
+
+// longestOutage returns for how long a healthy majority may serve no write; 0: there is no limit.
+func (s *Scenario) longestOutage() time.Duration {
+	const failovers = 10
+	switch size, _ := s.Workload.Size(); {
+	case s.Timeouts.Failover == 0:
+		return 0
+	case size > 0: // a node may need a large snapshot first
+		return 2 * s.Slowest()
+	}
+	return max(20*time.Second, failovers*s.Timeouts.Failover, 2*s.Timeouts.Slowest)
 }
 
 func (t *Timeouts) check(d *strictyaml.Document) {
-	for _, span := range []*time.Duration{&t.Election, &t.Slowest} {
+	for _, span := range []*time.Duration{&t.Election, &t.Failover, &t.Slowest} {
 		if d.Has(span) && (*span <= 0 || *span > longestTimeout) {
 			d.Errorf("write 1s, or leave it out", []any{span}, "a time-out must be greater than 0, and at most %v",
 				longestTimeout)

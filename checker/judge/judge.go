@@ -59,6 +59,9 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 	r.Stats = statsOf(h)
 	r.Stats.CheckedIn = time.Since(began).Seconds()
 	r.Versions = checker.Versions{Schism: Version(), Go: runtime.Version(), Format: history.Format}
+	if p.Whole {
+		r.Notes = notes(h, r.Verdict)
+	}
 	r.Why = whyUndecided(h, r)
 	met, why := p.Expect.met(r, compose(h, &forgiven))
 	r.AsExpected = met

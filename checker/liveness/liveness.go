@@ -1,7 +1,7 @@
 // Package liveness measures how well a system served its clients during faults: times without a
 // success, leaders and their terms. It uses the roles that the observer recorded, which no safety
 // check reads. No system promises a certain speed in general, so it reports an anomaly only if the
-// scenario states a limit.
+// scenario states a limit, or how long a failover takes.
 package liveness
 
 import (
@@ -32,6 +32,9 @@ type Limits struct {
 	// Stall is the shortest stall of the machine or a node that matters. The run proves nothing about
 	// the time right after such a stall. 0 means UsualStall.
 	Stall time.Duration `yaml:"stall,omitempty"`
+	// Outage is the longest time in which a connected, healthy majority may serve no write. It follows
+	// from the time-outs of a scenario.
+	Outage time.Duration `yaml:"-"`
 }
 
 // Service is how long clients may wait for a success of one kind, or at one node.
@@ -86,7 +89,7 @@ func (c Checker) Check(_ context.Context, h *history.History) checker.Check {
 // findings lists the rules, worst first. To add one, write a file and add a line here. Each rule
 // returns an anomaly, or a sentence that says why it cannot decide, or neither.
 func findings() []func(*timeline) (found *checker.Anomaly, doubt string) {
-	return []func(*timeline) (*checker.Anomaly, string){unavailable, disruption, termInflation}
+	return []func(*timeline) (*checker.Anomaly, string){unavailable, outage, disruption, termInflation}
 }
 
 // timeline is what happened to the cluster, in the order of time.

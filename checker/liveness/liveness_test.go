@@ -20,7 +20,7 @@ import (
 //	0.0 n1 leader 2        n1 reports this role
 //	0.0 n2 follower 2 n1
 //	1.0 c1 n1 call         client 1 writes at n1; with "read" at the end, it reads
-//	1.1 c1 ok              or fail, info
+//	1.1 c1 ok              or fail, info; fail@n2 if n1 has sent it on to n2
 //	2.0 cut n5             n5 loses its links to all others, until heal
 //	2.0 link n1 n5         n1 and n5 lose their link, both ways
 //	2.0 kill n1
@@ -113,7 +113,8 @@ func (p *player) client(at time.Duration, who string, w []string) {
 		return
 	}
 	e := p.open[who]
-	e.Kind = history.Kind(w[0])
+	kind, node, _ := strings.Cut(w[0], "@")
+	e.Kind, e.Node = history.Kind(kind), cmp.Or(node, e.Node)
 	p.add(at, e)
 }
 

@@ -36,12 +36,21 @@ type gap struct {
 	asked         int   // number of waiting operations
 }
 
+// operations returns the calls that prove the gap.
+func (g gap) operations() []int64 {
+	calls := slices.DeleteFunc([]int64{g.before, g.waiting, g.after}, func(call int64) bool { return call < 0 })
+	slices.Sort(calls)
+	return slices.Compact(calls)
+}
+
 // forever is the end of a time without end.
 const forever = time.Duration(math.MaxInt64)
 
 // serviceOf records the operations at some nodes. until returns the time until which a node, from t
 // on, is one of them, or t if it is not. A wait ends there at the latest. A cas that did not match
 // counts as a success, because only a working system can know that.
+//
+// A client waits at the node that it asked, even if that sends it on to a leader that is dead.
 func serviceOf(
 	ops []history.Operation, end time.Duration, until func(node string, t time.Duration) time.Duration,
 ) *service {
@@ -52,10 +61,10 @@ func serviceOf(
 		if o.Return < 0 {
 			done = end
 		}
-		if to := until(o.Node, o.CallTime); to > o.CallTime {
+		if to := until(o.Asked(), o.CallTime); to > o.CallTime {
 			s.waits = append(s.waits, wait{interval{o.CallTime, min(done, to)}, o.Call})
 		}
-		if history.Served(o.Outcome, o.Error) && until(o.Node, done) > done {
+		if history.Served(o.Outcome, o.Error) && max(until(o.Asked(), done), until(o.Node, done)) > done {
 			s.served = append(s.served, success{done, o.Call})
 		}
 	}
@@ -159,6 +168,10 @@ func (k *timeline) majority(f, node string) *service {
 	if f != "" {
 		ops = slices.DeleteFunc(slices.Clone(ops), func(o history.Operation) bool { return o.F != f })
 	}
+	return k.serviceAtMajority(ops, node)
+}
+
+func (k *timeline) serviceAtMajority(ops []history.Operation, node string) *service {
 	return serviceOf(ops, k.h.End, func(n string, t time.Duration) time.Duration {
 		if node != "" && n != node {
 			return t

@@ -100,7 +100,7 @@ func (k *timeline) anomalyOf(s breach, others []breach) *checker.Anomaly {
 		where = " at " + s.At
 	}
 	a := &checker.Anomaly{
-		Name: checker.Unavailable, Focus: g.waiting, Faults: k.faultsIn(g.interval),
+		Name: checker.Unavailable, Focus: g.waiting, Ops: g.operations(), Faults: k.faultsIn(g.interval),
 		Message: fmt.Sprintf("Unavailable: no %s succeeded%s from %s to %s, for %s, although clients asked %s %s; the "+
 			"scenario allows %s.", what, where,
 			checker.ShowTime(g.from), checker.ShowTime(g.to), checker.ShowSpan(g.length()), s.place(),
@@ -114,13 +114,6 @@ func (k *timeline) anomalyOf(s breach, others []breach) *checker.Anomaly {
 	if len(more) > 0 {
 		a.Proof += " Other limits were exceeded too: " + checker.ShowList(more) + "."
 	}
-	for _, call := range []int64{g.before, g.waiting, g.after} {
-		if call >= 0 {
-			a.Ops = append(a.Ops, call)
-		}
-	}
-	slices.Sort(a.Ops)
-	a.Ops = slices.Compact(a.Ops)
 	return a
 }
 

@@ -2,7 +2,6 @@ package nodes
 
 import (
 	"context"
-	"strings"
 
 	"schism/checker"
 	"schism/history"
@@ -21,26 +20,17 @@ func (c Lists) Check(_ context.Context, h *history.History) checker.Check {
 	if len(wrong) == 0 {
 		return checker.Check{Name: c.Name(), Verdict: checker.Valid, Message: "No wrong list of members was found."}
 	}
-	var causes history.Causes
-	a := checker.Anomaly{Name: checker.WrongMembers, Ops: []int64{}, Focus: -1,
-		Proof: "the lists of a majority had shown each change. All faults were over, and the nodes had caught up."}
-	for _, x := range wrong {
-		causes.Add(history.Event{Node: x.Node, Error: x.Text})
-		a.Events = append(a.Events, x.Event)
-	}
-	a.Message = "Wrong members: " + strings.Join(causes.Strings(), "; ") + "."
-	return checker.Check{Name: c.Name(), Verdict: checker.Invalid, Anomalies: []checker.Anomaly{a},
-		Message: "A node has a wrong list of the members."}
+	what, events := describe(wrong)
+	return checker.Check{Name: c.Name(), Verdict: checker.Invalid, Message: "A node has a wrong list of the members.",
+		Anomalies: []checker.Anomaly{{
+			Name: checker.WrongMembers, Ops: []int64{}, Focus: -1, Events: events,
+			Message: "Wrong members: " + what + "." + earlier(h, wrong[0].At),
+			Proof: "the system had acknowledged each change, or the lists of a majority had shown it. All faults were " +
+				"over, and the nodes had time to catch up.",
+		}}}
 }
 
 // wrongLists separates the wrong lists from those that have an excuse.
 func wrongLists(h *history.History) (wrong []history.Exit, excused history.Causes) {
-	for _, x := range h.WrongMembers {
-		if why := excuseNotRecovered(h, x); why != "" {
-			excused.Add(history.Event{Node: x.Node, Error: x.Text + "; " + why})
-		} else {
-			wrong = append(wrong, x)
-		}
-	}
-	return wrong, excused
+	return blame(h, h.WrongMembers, excuseAtEnd)
 }

@@ -25,7 +25,7 @@ func TestRecovery_Excuses(t *testing.T) {
 		"a slow clock":      {fault("clock", history.ClockWrong, over), "no leader", ""},
 		"a wrong date":      {fault("wall-clock", history.ClockWrong, over), "no leader", "wall-clock may be the cause"},
 		"damage":            {fault("damage-files", history.Damaged, over), "no leader", "damage-files may be the cause"},
-		"a full disk":       {fault("full-disk", history.DiskFailed, over), "no leader", "full-disk may be the cause"},
+		"a full disk":       {fault("full-disk", history.DiskFailed, over), "no leader", ""},
 		"a command":         {fault("run", history.Commanded, over), "no leader", "run may be the cause"},
 		"not proved gone":   {fault("pause", history.Paused, -1), "no leader", "pause may still be active"},
 		"the store is full": {fault("kill", history.Down, over), "database space exceeded", "the workload or the machine"},
@@ -40,6 +40,33 @@ func TestRecovery_Excuses(t *testing.T) {
 		}
 		if check.Verdict != want || !strings.Contains(incidents, c.excuse) || c.excuse == "" && incidents != "" {
 			t.Errorf("%s: %v with the incidents %q, want %v and %q", name, check.Verdict, incidents, want, c.excuse)
+		}
+	}
+}
+
+// A wrong clock or a command is no excuse once the system has served a write after it.
+func TestRecovery_ExcusesExpire(t *testing.T) {
+	for _, c := range []struct {
+		effect  history.Effect
+		written time.Duration
+		want    checker.Verdict
+	}{
+		{history.ClockWrong, time.Second, checker.Unknown},
+		{history.ClockWrong, 3 * time.Second, checker.Invalid},
+		{history.Commanded, 3 * time.Second, checker.Unknown},
+		{history.Commanded, 13 * time.Second, checker.Invalid},
+		{history.Damaged, 13 * time.Second, checker.Unknown},
+	} {
+		h := &history.History{
+			Faults: []history.FaultLife{{Text: "the fault", End: 2 * time.Second, Healed: 2 * time.Second,
+				Events: []history.Fault{{Effects: history.On([]string{"n2"}, c.effect)}}}},
+			Operations:   []history.Operation{{F: history.Write, Outcome: history.OK, CallTime: c.written}},
+			NotRecovered: []history.Exit{{Text: "all writes fail", At: 3 * time.Minute}},
+		}
+		check := Recovery{}.Check(t.Context(), h)
+		if check.Verdict != c.want || c.want == checker.Invalid &&
+			!strings.Contains(check.Anomalies[0].Message, "Earlier: the fault") {
+			t.Errorf("%+v: %+v", c, check)
 		}
 	}
 }

@@ -74,7 +74,7 @@ func (f *finalReads) excuse(e *history.Event, lag history.Lag) string {
 		}
 	}
 	switch members := membersAt(f.h, e.At()); {
-	case len(f.h.Incidents)+len(f.h.Exits) > 0:
+	case len(f.h.Incidents)+len(f.h.UnexpectedExits()) > 0:
 		return "the run had an incident"
 	case len(members.Unsure) > 0:
 		return "a change of the members had no outcome yet"

@@ -104,6 +104,9 @@ func (r Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster,
 		}
 		// Another program took a port between its reservation and the node's bind, so try other ports.
 		if !portTaken(err) || try == startTries {
+			if early := (*exitError)(nil); errors.As(err, &early) {
+				spec.Report(early.exit.Incident(early.node))
+			}
 			return nil, fmt.Errorf("start a cluster of processes: %w", err)
 		}
 	}

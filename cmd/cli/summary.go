@@ -38,6 +38,9 @@ func conclusion(r *checker.Result) string {
 	if caveat := checker.Caveat(r.Anomalies); caveat != "" {
 		b.WriteString(wrap("Note: "+caveat, "  "))
 	}
+	for _, note := range r.Notes {
+		b.WriteString(wrap(note.Text, "  "))
+	}
 	if r.Verdict == checker.Valid {
 		for _, line := range r.Basis.Sentences() {
 			b.WriteString(wrap(line, "  "))

@@ -167,7 +167,7 @@ func (c *client) attempt(
 	result, understood := c.interpret(op, o, a)
 	if !understood {
 		conn.close() // more lines may follow
-		return workload.Unknown(op, "unexpected answer: "+a.String()), nil
+		return workload.Unknown(op, history.Unexpected+a.String()), nil
 	}
 	return result, nil
 }

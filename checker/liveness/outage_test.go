@@ -1,0 +1,63 @@
+package liveness
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+)
+
+// asking writes the lines of clients that ask the nodes n2 to n5 once a second.
+func asking(from, to int, outcome string) (lines string) {
+	for at := from; at < to; at++ {
+		for node := 2; node <= 5; node++ {
+			client := 10*at + node
+			lines += fmt.Sprintf("%d.%d c%d n%d call\n%[1]d.%[2]d1 c%[3]d %[5]s\n", at, node, client, node, outcome)
+		}
+	}
+	return lines
+}
+
+// The live nodes send each client on to the dead leader. The failure is still theirs.
+func TestUnavailable_Redirected(t *testing.T) {
+	h := script(t, asking(0, 1, "ok@n1")+"1 kill n1\n"+asking(1, 9, "fail@n1")+"9 heal\n"+asking(9, 10, "ok"))
+	for limit, want := range map[time.Duration]checker.Verdict{5: checker.Invalid, 9: checker.Valid} {
+		check := Checker{Limits{Unavailable: limit * time.Second}}.Check(t.Context(), h)
+		if check.Verdict != want || check.Periods[0].Asked != 32 {
+			t.Errorf("with a limit of %d s: %v, %+v", limit, check.Verdict, check.Periods[0])
+		}
+	}
+}
+
+func TestOutage(t *testing.T) {
+	before, refused, after := asking(0, 1, "ok"), asking(1, 26, "fail"), asking(26, 27, "ok")
+	for name, c := range map[string]struct {
+		lines string
+		want  checker.Verdict
+		named bool
+	}{
+		"a node is down":      {before + "1 kill n1\n" + refused + "26 heal\n" + after, checker.Invalid, true},
+		"a node is cut off":   {before + "1 cut n1\n" + refused + "26 heal\n" + after, checker.Invalid, true},
+		"a node is half cut":  {before + "1 link n1 n2\n" + refused + "26 heal\n" + after, checker.Valid, false},
+		"clients are cut off": {before + "1 hold n1\n" + refused + "26 heal\n" + after, checker.Valid, false},
+		"n1 is never asked":   {before + refused + after, checker.Valid, true},
+		"nothing ever worked": {"1 kill n1\n" + refused + "26 heal", checker.Valid, true},
+		"the machine stood":   {before + "1 kill n1\n" + refused + "25.9 stall 8\n26 heal", checker.Unknown, true},
+		"it is short":         {before + "1 kill n1\n" + asking(1, 4, "fail") + after + "27 heal", checker.Valid, false},
+		"it lasts to the end": {before + asking(1, 4, "fail"), checker.Valid, true},
+		"a second fault begins": {before + "1 kill n1\n" + asking(1, 13, "fail") + "13 heal\n13.1 cut n1\n" +
+			asking(13, 26, "fail") + "26 heal", checker.Valid, true},
+		"nodes may back off": {before + "1 kill n1\n" + asking(1, 20, "ok") + "20 heal\n20.1 kill n1\n" +
+			asking(20, 45, "fail") + "45 heal", checker.Valid, true},
+		"clients give up early": {"0 c1 n2 call\n0.9 c1 ok\n1 kill n1\n" + asking(1, 26, "info") + "26 heal",
+			checker.Unknown, true},
+	} {
+		h := script(t, c.lines)
+		check := Checker{Limits{Outage: 20 * time.Second}}.Check(t.Context(), h)
+		if note := Outage(h); check.Verdict != c.want || strings.HasPrefix(note, "Outage: no write") != c.named {
+			t.Errorf("%s: %v: %s; the note is %q", name, check.Verdict, check.Message, note)
+		}
+	}
+}

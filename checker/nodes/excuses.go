@@ -1,0 +1,182 @@
+package nodes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"schism/checker"
+	"schism/history"
+	"schism/internal/lazy"
+)
+
+// An excuse turns a finding into an undecided run, so each one can hide a bug. It holds only while
+// its cause can act:
+//
+//	cause          excuses an exit                      excuses a system that does not serve
+//	damaged files  until the node gets an empty disk    the same
+//	failing disk   while it fails: see Exit.Expected    never: the nodes restart on working disks
+//	wrong clock    for the aftermath, or if the node    until the system has served a write
+//	               blames the time
+//	slow disk      for the aftermath                    never
+//	command        for the aftermath                    until it has served one after the aftermath
+
+// aftermath is how long after a fault a node may still exit because of it.
+const aftermath = 10 * time.Second
+
+var (
+	// scarce matches the last words of a process that the machine left without a resource.
+	scarce = lazy.Regexp(`(?i)no space left|disk (is )?full|disk fail|quota exceeded|read-only file system|` +
+		`(input/output|i/o|disk) error|out of memory|cannot allocate memory|too many open files|` +
+		`resource temporarily unavailable|address (already )?in use|EADDRINUSE|transport endpoint is not connected`)
+	// exhausted matches the refusals of a system that the workload has filled.
+	exhausted = lazy.Regexp(`(?i)\b(full|quota|oom|maxmemory|no ?space|space exceeded|too (large|big|long))\b`)
+	// untimely matches the complaints about a time that a wrong clock has left in the data.
+	untimely = lazy.Regexp(`(?i)\b(clock|skew|in the future|time (went|moved|jump)\w*|not yet valid)\b`)
+)
+
+// outside are the signals that other processes and the kernel send to end a process.
+var outside = []syscall.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP}
+
+// excuseExit returns why a node may have exited without a bug, or "" if only a bug explains it.
+func excuseExit(h *history.History, x history.Exit) string {
+	switch signal, lacking := syscall.Signal(x.Signal), scarce().FindString(x.Words); {
+	case x.Excuse != "":
+		return x.Excuse
+	case signal == syscall.SIGKILL && x.NoMemory:
+		return "the machine had run out of memory and killed processes"
+	case slices.Contains(outside, signal):
+		return "something outside of the node ended it"
+	case lacking != "":
+		return fmt.Sprintf("the machine may be the cause: %q", lacking)
+	}
+	return firstCause(h, x, func(f *history.FaultLife, effects history.Effects) bool {
+		recent, harmed := f.ActiveBetween(x.At-aftermath, x.At), damaged(h, f, x.At)
+		if recent {
+			harmed = append(harmed, effects[history.Crashed]...)
+		}
+		if recent && !startedAfter(h, x, f) {
+			harmed = append(harmed, effects.Any(history.DiskSlow, history.ClockWrong)...)
+		}
+		if untimely().MatchString(x.Words) {
+			harmed = append(harmed, effects[history.ClockWrong]...)
+		}
+		// A command can end any node: "redis-cli -h n2 shutdown".
+		return recent && len(effects[history.Commanded]) > 0 || slices.Contains(harmed, x.Node)
+	})
+}
+
+// Exhausted returns the words in the answers of a system that blame the workload or the machine, or
+// "".
+func Exhausted(answers string) string {
+	return cmp.Or(exhausted().FindString(answers), scarce().FindString(answers))
+}
+
+// excuseNoService returns why a node or the cluster may not serve without a bug, or "" if only a
+// bug explains it. A node may wait for the others, so their excuses count too.
+func excuseNoService(h *history.History, x history.Exit) string {
+	answers, _, _ := strings.Cut(x.Text, history.LastLine)
+	switch lacking := cmp.Or(Exhausted(answers), scarce().FindString(x.Words)); {
+	case lacking != "":
+		return fmt.Sprintf("the workload or the machine may be the cause: %q", lacking)
+	case len(h.Members(x.At).Unsure) > 0:
+		return "a change of the members has no outcome"
+	}
+	return excuseAtEnd(h, x)
+}
+
+// excuseAtEnd returns what may still act on a system at the end of a run, or "".
+func excuseAtEnd(h *history.History, x history.Exit) string {
+	if len(h.UnexpectedExits())+len(h.Refusals) > 0 {
+		return "it may wait for a node that has exited"
+	}
+	for i := range h.Faults {
+		if f := &h.Faults[i]; f.ActiveAt(x.At) {
+			return checker.FaultText(f) + " may still be active"
+		}
+	}
+	return firstCause(h, x, lingers(h, x))
+}
+
+// lingers returns the test for a fault that is over, but may have left the cause of a failure.
+func lingers(h *history.History, x history.Exit) func(*history.FaultLife, history.Effects) bool {
+	return func(f *history.FaultLife, effects history.Effects) bool {
+		// A monotonic clock that has its rate again has left nothing behind, unlike a wall clock.
+		if len(effects[history.ClockWrong]) > 0 && f.F != "clock" {
+			return untimely().MatchString(x.Text) || !wroteBetween(h, x.Node, f.Healed, x.At)
+		}
+		if len(effects[history.Commanded]) > 0 { // it may have removed the node from the cluster
+			return !wroteBetween(h, x.Node, f.Healed+aftermath, x.At)
+		}
+		return len(damaged(h, f, x.At)) > 0
+	}
+}
+
+// Lingering names a fault that is over, but may still keep the cluster from serving at a time. It
+// returns "" if there is none.
+func Lingering(h *history.History, at time.Duration) string {
+	x := history.Exit{At: at}
+	return firstCause(h, x, lingers(h, x))
+}
+
+// firstCause names the first fault before a failure that may be its cause, or returns "".
+func firstCause(h *history.History, x history.Exit, mayCause func(*history.FaultLife, history.Effects) bool) string {
+	for i := range h.Faults {
+		if f := &h.Faults[i]; !f.Missed() && f.Start <= x.At && mayCause(f, f.Resolved().Effects) {
+			return checker.FaultText(f) + " may be the cause"
+		}
+	}
+	return ""
+}
+
+// damaged returns the nodes that still have, at a time, the files that a fault has damaged.
+func damaged(h *history.History, f *history.FaultLife, at time.Duration) []string {
+	effects := f.Resolved().Effects
+	nodes := effects.Any(history.Damaged)
+	if halfDone(f) { // a node must survive a power loss, but only a whole one
+		nodes = append(nodes, effects[history.PowerLost]...)
+	}
+	return slices.DeleteFunc(nodes, func(node string) bool {
+		wiped := slices.IndexFunc(h.MemberChanges, func(m history.Members) bool {
+			return m.Since > f.Start && m.Since < at && !m.MayHave(node) && !slices.Contains(m.Removed, node)
+		})
+		return wiped >= 0 // it became a spare, and a spare starts with an empty disk
+	})
+}
+
+// halfDone reports whether schism failed while it applied a fault. A power loss also fails on a
+// disk to which the node has not written, but then it changes nothing and is a plain kill.
+func halfDone(f *history.FaultLife) bool {
+	return f.Active < 0 && !strings.Contains(strings.Join(f.Proof, " "), "has written nothing to its disk")
+}
+
+// wroteBetween reports whether a write succeeded that was sent to a node between two times. Without
+// a name, any node counts.
+func wroteBetween(h *history.History, node string, from, to time.Duration) bool {
+	return slices.ContainsFunc(h.Operations, func(o history.Operation) bool {
+		return from < o.CallTime && o.CallTime <= to && o.Outcome == history.OK && history.Changes(o.F, o.Input) &&
+			(node == "" || o.Asked() == node)
+	})
+}
+
+// lastRestart returns the last fault that had started the node again by then, or nil.
+func lastRestart(h *history.History, x history.Exit) (last *history.FaultLife) {
+	for i := range h.Faults {
+		f := &h.Faults[i]
+		restarted := f.Resolved().Effects.Any(history.Down, history.Restarted, history.Crashed, history.DiskFailed)
+		if f.End >= 0 && f.End <= x.At && slices.Contains(restarted, x.Node) && (last == nil || f.End > last.End) {
+			last = f
+		}
+	}
+	return last
+}
+
+// startedAfter reports whether the process that exited had started when a fault was already over.
+func startedAfter(h *history.History, x history.Exit, f *history.FaultLife) bool {
+	restart := lastRestart(h, x)
+	return restart != nil && slices.Contains(restart.Resolved().Effects[history.Down], x.Node) &&
+		!f.ActiveBetween(restart.End, x.At)
+}

@@ -1,0 +1,63 @@
+package history
+
+import (
+	"slices"
+	"syscall"
+	"time"
+
+	"schism/internal/lazy"
+)
+
+// Exited is the F of a Nemesis event that records that a node exited, although nothing had ordered
+// it. The value is an Exit. Histories from before it have an Incident instead.
+const Exited = "exited"
+
+// Exit says how a node exited.
+type Exit struct {
+	Status string `json:"status"`           // "exit status 2"
+	Signal int    `json:"signal,omitempty"` // that ended it; 0: none
+	// Words is the line of its log that best explains the exit.
+	Words string `json:"words,omitempty"`
+	// NoMemory is true if the system killed a process for lack of memory at that time.
+	NoMemory bool `json:"no_memory,omitempty"`
+	// Excuse is why the runtime doubts that the node is to blame.
+	Excuse string `json:"excuse,omitempty"`
+	// Expected is why a correct node may exit at that time. Such an exit does not change the verdict.
+	Expected string `json:"expected,omitempty"`
+
+	Node  string        `json:"-"`
+	Text  string        `json:"-"` // "n1 exited unexpectedly, exit status 2: panic: no leader"
+	At    time.Duration `json:"-"` // time of the event
+	Event int64         `json:"-"` // its index
+}
+
+var (
+	// trapSignals are those that a program gets for an instruction that it cannot execute.
+	trapSignals = []syscall.Signal{syscall.SIGSEGV, syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP}
+	// trapWords are the same in languages that catch these signals.
+	trapWords = lazy.Regexp(`^(panic: runtime error|fatal error: |SIG(SEGV|BUS|ILL|FPE|TRAP): )|Segmentation fault`)
+	// abortWords are those of a program that gives up on purpose.
+	abortWords = lazy.Regexp(`^(panic: |SIGABRT: )|panicked at|(?i:assertion\b.*\bfailed)`)
+	// settingWords name a mistake of the user. Many programs panic for that, too.
+	settingWords = lazy.Regexp(`(?i)\b(flags?|options?|arguments?|settings?|usage|(environment|env) var\w*|` +
+		`config(uration)? file|(invalid|bad|missing|no) config\w*|(load|pars|read)\w* (the )?config\w*|` +
+		`is required|must (be set|specify|provide)|permission denied|missing port|(invalid|unknown) (port|address)|` +
+		`cannot assign requested address|no such host|strconv\.\w+|time: invalid duration|yaml|toml)\b|` +
+		`\.(json|conf|cfg|ini|pem|crt|key): no such file`)
+)
+
+// Crashed reports whether the exit is a segmentation fault, an abort or a panic, and not the way in
+// which the node refuses its settings.
+func (x Exit) Crashed() bool {
+	signal := syscall.Signal(x.Signal)
+	if slices.Contains(trapSignals, signal) || trapWords().MatchString(x.Words) {
+		return true
+	}
+	return (signal == syscall.SIGABRT || abortWords().MatchString(x.Words)) && !settingWords().MatchString(x.Words)
+}
+
+// UnexpectedExits returns the exits that neither a failing disk nor a change of the members
+// explains.
+func (h *History) UnexpectedExits() []Exit {
+	return slices.DeleteFunc(slices.Clone(h.Exits), func(x Exit) bool { return x.Expected != "" })
+}
