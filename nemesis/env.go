@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"schism/clock"
@@ -90,6 +91,7 @@ type Env struct {
 	badDisks   ledger[string] // nodes whose disks are full or broken
 	skewed     ledger[string] // nodes whose wall clocks are wrong
 	restarted  sync.Map       // by the nodes that faults have started again: whether they have exited since
+	starts     atomic.Int64   // how often faults have started a node
 	diskFaults ledger[failedDisk]
 	damaged    damages
 	operations namedOperations
@@ -108,6 +110,7 @@ func (e *Env) start(ctx context.Context, node string) error {
 		return err
 	}
 	e.restarted.Store(node, false)
+	e.starts.Add(1)
 	starting, started := forUndo(ctx)
 	err = e.Cluster.StartNode(starting, node)
 	if started(); err != nil && e.Roster.MayExit(node) {

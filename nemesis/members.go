@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,7 +90,8 @@ func (c *changeMembers) work(ctx context.Context, e *Env) {
 }
 
 // Settle brings the changes to an end that have no outcome yet, as an operator would. Call it when
-// all faults are over. The error says which nodes may still be members or not.
+// all faults are over. The error says which nodes may still be members or not, and has
+// ErrUndone if the system has lost a change.
 func (e *Env) Settle(ctx context.Context, leaders Leadership, say func(format string, args ...any)) (err error) {
 	for _, node := range e.roster().with(joining, leaving) {
 		m := &mover{Env: e, leaders: leaders, node: node, limit: changeBound + 2*e.Startup}
@@ -97,7 +99,7 @@ func (e *Env) Settle(ctx context.Context, leaders Leadership, say func(format st
 		if failed == nil {
 			say("%s", seen)
 		} else if slices.Contains(e.Roster.with(joining, leaving), node) {
-			err = errors.Join(err, failed)
+			err = errors.Join(err, cmp.Or(m.undone(ctx), failed))
 		}
 	}
 	return err

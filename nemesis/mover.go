@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/clock"
@@ -29,6 +30,12 @@ type Promoter interface {
 	Promote(ctx context.Context, at cluster.Node, node string) error
 }
 
+// selfJoining is a Membership whose nodes may join when they start, without a request.
+type selfJoining interface{ JoinsByItself() bool }
+
+// ErrUndone is in the error of a change that the system has acknowledged, but does not have.
+var ErrUndone = errors.New("the system has acknowledged")
+
 // ErrDeclined is in the error of a change that the system has refused, and that has no effect. A
 // cluster.Failed is a refusal too, but it may have one.
 var ErrDeclined = errors.New("the system refuses")
@@ -42,7 +49,8 @@ var errNoProof = errors.New("has no outcome")
 // askBound limits one request about members.
 const askBound = 5 * time.Second
 
-// mover adds or removes one node. It asks again and again, until the system's own lists show that.
+// mover adds or removes one node. It asks until the system acknowledges that, and then waits until
+// the system's own lists show it. A request that is sent again would hide a change that was lost.
 type mover struct {
 	*Env
 	leaders Leadership
@@ -98,8 +106,7 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 	defer cancel()
 	for pause := 10 * time.Millisecond; ctx.Err() == nil; pause = min(2*pause, time.Second) {
 		if !adds {
-			remove := func(ctx context.Context, at cluster.Node) error { return m.Members.Remove(ctx, at, m.node) }
-			m.accepted = m.ask(ctx, remove) || m.accepted
+			m.leave(ctx)
 		} else if err := m.join(ctx); err != nil {
 			return "", fmt.Errorf("%s cannot start: %w", m.node, err)
 		}
@@ -175,6 +182,59 @@ func (m *mover) join(ctx context.Context) error {
 		}
 		return m.start(ctx, m.node)
 	})
+}
+
+// leave asks for the removal, unless the system has acknowledged it.
+func (m *mover) leave(ctx context.Context) {
+	if m.Roster.seat(m.node).accepted && !m.MayRejoin(m.node) {
+		return
+	}
+	listed := false
+	accepted := m.ask(ctx, func(ctx context.Context, at cluster.Node) error {
+		list, _ := m.Members.List(ctx, at)
+		_, listed = list[m.node] // a node that has an old list may agree without a change
+		return m.Members.Remove(ctx, at, m.node)
+	})
+	m.accepted = m.accepted || accepted
+	m.Roster.update(m.node, func(s *seat) { s.accepted, s.startsBefore = accepted && listed, m.starts.Load() })
+}
+
+// undone returns an error if the system has acknowledged the change, and most members list the
+// opposite. Call it only after the system has had its time.
+func (m *mover) undone(ctx context.Context) error {
+	s := m.Roster.seat(m.node)
+	adds := s.standing == joining
+	if !s.accepted || adds && (m.joinsByItself() || m.learns(ctx)) || !adds && m.MayRejoin(m.node) {
+		return nil
+	}
+	opposite, seen := m.listed(ctx, !adds)
+	if !opposite {
+		return nil
+	}
+	if adds {
+		seen = strings.Replace(seen, "no longer", "do not", 1)
+		return fmt.Errorf("%w the addition of %s, but %s", ErrUndone, m.node, seen)
+	}
+	return fmt.Errorf("%w the removal of %s, but %s", ErrUndone, m.node, seen)
+}
+
+// learns reports whether the node has joined without a vote. The lists may leave it out then.
+func (m *mover) learns(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, askBound)
+	defer cancel()
+	list, err := m.Members.List(ctx, m.at(m.node))
+	return err == nil && len(list) > 0 && !list[m.node]
+}
+
+func (e *Env) joinsByItself() bool {
+	system, says := e.Members.(selfJoining)
+	return says && system.JoinsByItself()
+}
+
+// MayRejoin reports whether a node may have joined again by itself since its removal. That needs a
+// system without a request for it, and a restart: of the node, or of one that knew of the removal.
+func (e *Env) MayRejoin(node string) bool {
+	return e.joinsByItself() && e.starts.Load() > e.roster().seat(node).startsBefore
 }
 
 // ask sends a request to the leader, or every other time to the next member.

@@ -37,10 +37,12 @@ type seat struct {
 	renewal  cluster.Renewal
 	stale    bool   // the cluster does not have the renewal yet
 	starts   bool   // it is joining, and may run
-	accepted bool   // it is joining, and the system has agreed
+	accepted bool   // it is joining or leaving, and the system has agreed
 	answer   string // of the system then
 	added    int    // how often it got an empty disk
 	declined bool   // its last change did not happen
+	// startsBefore is how often faults had started any node when its removal was last requested.
+	startsBefore int64
 }
 
 // NewRoster returns the roster of a cluster that has just started.

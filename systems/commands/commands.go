@@ -118,6 +118,9 @@ func (a *able) Settled(ctx context.Context, n cluster.Node) error {
 	return err
 }
 
+// Settles reports whether Settled asks anything.
+func (a *able) Settles() bool { return a.asks.Settled != nil || !a.Commands().Settled.IsZero() }
+
 // led is a system with a command that prints the leader.
 type led struct {
 	able

@@ -35,6 +35,9 @@ func (m members) Add(ctx context.Context, at cluster.Node, node string) (string,
 	return strings.TrimSpace(answer), err
 }
 
+// JoinsByItself reports whether the scenario has no request for an addition.
+func (m members) JoinsByItself() bool { return m.of.Add.IsZero() }
+
 func (m members) Remove(ctx context.Context, at cluster.Node, node string) error {
 	_, err := act(ctx, at, m.of.Remove, node)
 	return err

@@ -51,6 +51,9 @@ func (m members) List(ctx context.Context, at cluster.Node) (map[string]bool, er
 // Add has nothing to do: a server joins when it has a route to the leader.
 func (members) Add(context.Context, cluster.Node, string) (string, error) { return "", nil }
 
+// JoinsByItself is true, so a server that was removed may come back.
+func (members) JoinsByItself() bool { return true }
+
 func (members) Remove(ctx context.Context, at cluster.Node, node string) error {
 	v, err := at.View()
 	if err != nil {
