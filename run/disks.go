@@ -82,14 +82,12 @@ func (r *run) expectedRefusal(i cluster.Incident) bool {
 	return env != nil && i.Kind == cluster.Exited && env.Refuses(i.Node, i.What)
 }
 
-// badDisk reports whether the node exited because a fault has filled or broken its disk.
-func (r *run) badDisk(i cluster.Incident) bool {
-	env := r.env.Load()
-	if env == nil || i.Kind != cluster.Exited || !env.BadDisk(i.Node) {
-		return false
+// badDisk returns why a node may exit if a fault has filled or broken its disk, and else "".
+func (r *run) badDisk(node string) string {
+	if env := r.env.Load(); env != nil && env.BadDisk(node) {
+		return "its disk failed"
 	}
-	r.log.Printf("the bad disk explains this: %s %s", i.Node, i.What)
-	return true
+	return ""
 }
 
 // absent reports whether a node has refused to start. The run no longer waits for it.

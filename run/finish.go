@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -13,7 +14,7 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/final"
-	"schism/run/internal/machine"
+	"schism/run/internal/health"
 	"schism/workload"
 )
 
@@ -34,17 +35,17 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		return err
 	}
 	last := final.Reader{
-		System: r.s.Cluster.Options, Observer: r.watch, Recorder: r.recorder.Load(), Log: r.log,
+		System: r.s.Cluster.Options, Observer: r.watch, Health: r.health, Recorder: r.recorder.Load(), Log: r.log,
 		Report: r.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
 		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
-		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Recovery: r.recovery(), Lists: r.lists(),
+		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Lists: r.lists(),
 		Eventual: slices.Contains(r.s.Checks, judge.Eventual), Clients: r.s.Workload.Clients / len(r.s.Nodes()),
 	}
 	if err = last.Read(ctx, process); err == nil {
 		last.ReadLists(ctx)
 		waiting, stop := r.impatient(asked)
 		defer stop()
-		err = last.AwaitRecovery(waiting)
+		err = r.health.AwaitRecovery(waiting, r.end(last.Reads))
 	}
 	if ctx.Err() != nil {
 		err = errors.Join(err, r.recordInterrupt("during the last reads"))
@@ -64,26 +65,25 @@ func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFun
 	return context.WithTimeout(ctx, r.o.GiveUp)
 }
 
-// processorShare is a variable for tests in virtual time.
-var processorShare = (*machine.Meter).Share
-
 // unusedRound names keys that no run on the same cluster has.
 const unusedRound = 1000
 
-// recovery says what the system owes after the last fault.
-func (r *run) recovery() final.Recovery {
+// end says what the system owes after the last fault.
+func (r *run) end(reads health.Reads) health.End {
 	unused := r.s.Workload.Options()
 	unused.Round, unused.WriteOnce = unusedRound+r.o.Round, 0
 	// The wait takes minutes, and would add little to a run that has its anomaly.
-	expect, meter := r.s.Expect, machine.NewMeter()
+	expect := r.s.Expect
 	wanted := !r.halted.Load() && !slices.Contains(expect.Allow, checker.NoRecovery)
 	others := len(expect.Anomalies) > 0 && !slices.Contains(expect.Anomalies, checker.NoRecovery)
-	return final.Recovery{
-		Service: &r.tally.service, Slowest: r.s.Slowest(),
+	return health.End{
+		Reads:  reads,
 		Always: wanted && slices.Contains(r.s.Checks, nodes.Recovery{}.Name()), IfUnknown: wanted && !others,
-		Readers: r.s.Readers(), Writers: r.s.Writers(), Unused: r.kind().New(unused),
-		Restarted: r.env.Load().Restarted, Share: func() float64 { return processorShare(meter) }, LastWords: r.lastWords,
-		Disturbed: func() bool { return r.exited.disturbed() || machine.MemoryKills() > r.killsBefore },
+		MayPause: r.s.Limits.LeaderChanges == nil && r.s.Limits.TermGrowth == nil, // a pause may cause an election
+		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),
+		Kind:     r.kind(), Generator: r.generator, Keys: r.tally.used(), Unused: r.kind().New(unused),
+		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size,
+		Recorder: r.recorder.Load(), Report: r.incident, Restarted: r.env.Load().Restarted, LastWords: r.lastWords,
 	}
 }
 

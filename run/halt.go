@@ -13,7 +13,10 @@ func (r *run) halt(why string) {
 		return
 	}
 	r.log.Event("the run ends early, %s; next: heal, final reads, check", why)
-	rec := r.recorder.Load()
+	r.recordHalt(r.recorder.Load(), why)
+}
+
+func (r *run) recordHalt(rec *history.Recorder, why string) {
 	_, err := rec.Record(history.Event{
 		Process: history.Nemesis, Kind: history.Info, F: history.Halted, Value: history.Nil,
 		Error: fmt.Sprintf("after %v of %v, %s", time.Duration(rec.Now()).Round(100*time.Millisecond),

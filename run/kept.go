@@ -29,7 +29,7 @@ type KeptNode struct {
 
 // kept returns nil unless Options.Keep is set.
 func (r *run) kept() *Kept {
-	if !r.o.Keep {
+	if !r.o.Keep || r.cluster == nil {
 		return nil
 	}
 	k := &Kept{Run: r.id, Alone: outlives(r.runtime.Name()), Close: r.cluster.Close}

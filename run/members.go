@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,7 +12,9 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/waiting"
+	"schism/nemesis"
 	"schism/run/internal/final"
+	"schism/run/internal/health"
 	"schism/systems"
 	"schism/workload"
 )
@@ -22,6 +25,7 @@ func (r *run) lists() final.Lists {
 		return final.Lists{}
 	}
 	l := final.Lists{Membership: r.s.Membership(), Rostered: r.roster.Cluster(r.cluster), Spread: r.bounds.recover}
+	l.MayRejoin = func(node string) bool { return r.env.Load().MayRejoin(node) }
 	if system, known := r.s.Cluster.Options.(systems.Elector); known { // its nodes say when they have caught up
 		l.Spread = max(3*time.Second, 10*system.LeastElectionTimeout())
 	}
@@ -56,11 +60,15 @@ func (r *run) settleMembers(ctx context.Context, p history.Process) (history.Pro
 		return p, nil
 	}
 	waiting.Next(ctx, "the changes of members to end")
-	if err := r.env.Load().Settle(ctx, r.watch, r.log.Event); err != nil && ctx.Err() == nil {
-		r.incident(cluster.Incident{Kind: final.NotReady, What: "after the last fault, " + err.Error()})
+	switch err := r.env.Load().Settle(ctx, r.watch, r.log.Event); {
+	case err == nil || ctx.Err() != nil:
+	case errors.Is(err, nemesis.ErrUndone):
+		r.incident(cluster.Incident{Kind: history.WrongMembers, What: strings.ReplaceAll(err.Error(), "\n", "; ")})
+	default:
+		r.incident(cluster.Incident{Kind: health.NotReady, What: "after the last fault, " + err.Error()})
 	}
 	for _, node := range r.roster.Members().Removed {
-		op, ok := final.DrawWrite(r.generator, workload.Random(r.s.Seed))
+		op, ok := health.DrawWrite(r.generator, workload.Random(r.s.Seed))
 		if !ok || !slices.Contains(r.s.Writers(), node) || r.watch.Exited(ctx, node) {
 			continue
 		}
@@ -77,11 +85,11 @@ func (r *run) settleMembers(ctx context.Context, p history.Process) (history.Pro
 	return p, nil
 }
 
-// expectedExit reports whether a node has exited that is no member, or not certainly.
-func (r *run) expectedExit(i cluster.Incident) bool {
-	if i.Kind != cluster.Exited || !r.roster.MayExit(i.Node) {
-		return false
+// noMember returns why a node may exit if it is not certainly a member, and else "". Many systems
+// end such a node, but none must crash.
+func (r *run) noMember(node string, exit history.Exit) string {
+	if r.roster.MayExit(node) && !exit.Crashed() {
+		return "it may have been no member"
 	}
-	r.log.Printf("it may be no member, which explains this: %s %s", i.Node, i.What)
-	return true
+	return ""
 }

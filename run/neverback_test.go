@@ -79,7 +79,7 @@ func (restarting) ChangeDisk(context.Context, string, cluster.DiskChange) (strin
 	return "nothing", nil
 }
 
-// A node that does not come back has crashed, unless it may be slow or have another reason.
+// A node that does not come back is a finding, unless it may be slow or have another reason.
 func TestRun_CrashedAfterRestart(t *testing.T) {
 	testenv.Need(t, "fuse", disk.Available()) // without it, a run refuses power losses
 	exit := func(c *memory.Cluster, node string) { c.Exit(node, cluster.Exit{Status: "exit status 7"}) }
@@ -101,7 +101,7 @@ func TestRun_CrashedAfterRestart(t *testing.T) {
 	}{
 		"it exits after a power loss": {exit, []string{"nemesis=[{at: 1s, for: 1s, power-loss: n3}]"}, 1,
 			checker.Invalid, "after power-loss n3, 2 times: n3 exited"},
-		"it hangs": {hang, []string{early}, 1, checker.Invalid, "after kill n3, n3 still does not serve"},
+		"it hangs": {hang, []string{early}, 1, checker.Invalid, "No recovery: n3 still does not serve"},
 		"it hangs at the end": {hang, []string{plain, "nemesis=[{at: 2s, for: 1s, power-loss: n3}]"}, 1,
 			checker.Invalid, "n3 still does not serve"},
 		"all hang": {hang, []string{plain, "nemesis=[{at: 1s, restart: all}]"}, 1,

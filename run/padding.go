@@ -9,6 +9,7 @@ import (
 	"schism/history"
 	"schism/internal/wait"
 	"schism/run/internal/final"
+	"schism/run/internal/health"
 	"schism/workload"
 )
 
@@ -100,7 +101,7 @@ func (t paddingTrial) comesBack(ctx context.Context, value history.Value, size i
 func (t paddingTrial) do(ctx context.Context, f string, value history.Value, size int) (workload.Answer, error) {
 	workload.Prepare(ctx, t.client)
 	op := workload.Op{F: f, Key: final.Scratch, Model: t.r.kind().Model, Value: value, Size: size}
-	a, err := workload.Do(final.Unrecorded{}, t.client, 0, t.node, op, max(t.r.s.Workload.Timeout, 5*time.Second))
+	a, err := workload.Do(health.Unrecorded{}, t.client, 0, t.node, op, max(t.r.s.Workload.Timeout, 5*time.Second))
 	if err == nil && a.Kind != history.OK {
 		err = fmt.Errorf("%s at %s: %s", f, t.node, a.Error)
 	}

@@ -16,7 +16,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/reasons"
-	"schism/run/internal/final"
+	"schism/run/internal/health"
 )
 
 // runLog writes the events of a run to schism.log, with times, and shows them to the user. No
@@ -124,7 +124,7 @@ func (l *runLog) Close() error { return errors.Join(l.spool.Close(), l.file.Clos
 // tally records the events of clients, counts the outcomes of operations, and notes their keys.
 type tally struct {
 	rec     *history.Recorder
-	service final.Service
+	service *health.Service
 
 	mu           sync.Mutex
 	calls        map[history.Process]int64 // process → time of its invocation
@@ -134,9 +134,9 @@ type tally struct {
 	keys         map[string]bool // that operations used
 }
 
-func newTally(rec *history.Recorder) *tally {
-	return &tally{rec: rec, calls: make(map[history.Process]int64), counts: make(map[history.Kind]int),
-		keys: make(map[string]bool)}
+func newTally(rec *history.Recorder, service *health.Service) *tally {
+	return &tally{rec: rec, service: service, calls: make(map[history.Process]int64),
+		counts: make(map[history.Kind]int), keys: make(map[string]bool)}
 }
 
 // Record records e and counts it.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/run/internal/health"
 	"schism/workload"
 )
 
@@ -64,7 +65,7 @@ func TestTally_UsedKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer rec.Close()
-	counts := newTally(rec)
+	counts := newTally(rec, new(health.Service))
 	for i, op := range []workload.Op{
 		{F: history.Write, Key: "y", Value: history.Int(1)},
 		{F: history.Txn, Value: history.Value(`[["r","b",null],["append","a",1]]`)},

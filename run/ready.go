@@ -19,9 +19,10 @@ func (r *run) ready(ctx context.Context) error {
 	waiting.Next(ctx, "the cluster to become ready")
 	go wait.Once(ctx, func() bool {
 		refused := r.watch.Refused()
-		return refused != nil && (time.Since(began) > refusalTime || errors.Is(refused, cluster.ErrNoProgram))
+		hopeless := refused != nil && (time.Since(began) > refusalTime || errors.Is(refused, cluster.ErrNoProgram))
+		return hopeless || r.exited.crashedEarly()
 	}, cancel)
-	state, err := r.watch.AwaitReady(ctx)
+	state, err := r.health.AwaitReady(ctx)
 	if refused := r.watch.Refused(); err != nil && refused != nil {
 		return fmt.Errorf("%w; it must print who leads, or nothing: try it on a node", refused)
 	}

@@ -50,6 +50,7 @@ func unready(t *testing.T) *run {
 	program := cluster.Program{Ports: []cluster.Port{{Name: cluster.ClientPort}}}
 	r.cluster = addressed{addresses: map[string]string{"n1": addresses[0], "n2": addresses[1]}}
 	r.watch = observer.New(observer.Config{Program: program, Cluster: r.cluster, Nodes: s.Nodes()})
+	r.health = r.newMonitor()
 	return r
 }
 

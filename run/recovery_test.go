@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -35,6 +36,8 @@ func TestRun_Recovery(t *testing.T) {
 	const (
 		plain = "cluster.system=plain-memory"
 		asked = "checks=[linearizable, recovery]"
+
+		failover = "timeouts.failover=300ms"
 	)
 	defects := func(names string) string { return "cluster.options.defects=[" + names + "]" }
 	hang := func(nodes ...string) func(*memory.Cluster) error {
@@ -85,6 +88,16 @@ func TestRun_Recovery(t *testing.T) {
 		"the clients write only at the old leader": {want: checker.Unknown, why: "another node may serve them now",
 			set: []string{plain, asked, defects("leader-only"), "workload.writes-at=n1"}},
 
+		"a dead replica forwards": {set: []string{plain, asked, failover, defects("deposed-dead")}, want: checker.Invalid,
+			why: "with n3 paused, a write needs n1, and none succeeds (n1, n2: 2× no leader), although one succeeded without"},
+		"one of five forwards": {set: []string{plain, asked, failover, defects("deposed-dead"), "cluster.nodes=5"},
+			want: checker.Invalid, why: "No recovery: n1 still does not serve"},
+		"a dead replica forwards, and the run gives up": {giveUp: time.Second, want: checker.Unknown,
+			set: []string{plain, asked, failover, defects("deposed-dead")}, why: "still does not serve", end: 6 * time.Second},
+		"writes depend on each node": {set: []string{plain, asked, failover}, want: checker.Valid, end: 4 * time.Second},
+		"writes depend on a slow node": {set: []string{plain, asked, failover, defects("deposed-late, leader-only")},
+			want: checker.Valid},
+		"writes always need one node": {set: []string{plain, asked, failover, defects("no-failover")}, want: checker.Valid},
 		"a node serves no more": {set: []string{plain, asked, defects("deposed-astray")}, want: checker.Invalid,
 			why: "No recovery: n1 still does not serve 2m0s after the last fault: its reads fail (no leader)"},
 		"a node follows no leader": {set: []string{defects("deposed-astray, leader-only")}, want: checker.Invalid,
@@ -98,7 +111,9 @@ func TestRun_Recovery(t *testing.T) {
 			then: func(*memory.Cluster) error { return errors.New("no such rule") }},
 	} {
 		virtually(t, name, func(t *testing.T) {
-			if c.end == 0 && !slices.Contains([]string{"a long back-off", "writes are refused"}, name) {
+			always := []string{"a long back-off", "writes are refused", "a dead replica forwards",
+				"writes always need one node"}
+			if c.end == 0 && !slices.Contains(always, name) {
 				testenv.Need(t, "slow", nil) // minutes of virtual time cost half a second each
 			}
 			defer func(usual func(*machine.Meter) float64) { processorShare = usual }(processorShare)
@@ -124,7 +139,66 @@ func TestRun_Recovery(t *testing.T) {
 				r.Why = append(r.Why, r.Anomalies[0].Message)
 			}
 			wantVerdict(t, r, c.want, c.why)
+			if c.want == checker.Valid && slices.Contains(c.set, failover) && len(h.NotShown) > 0 {
+				t.Errorf("no write has needed %v", h.NotShown)
+			}
 		})
+	}
+}
+
+// A valid run names the nodes of which it cannot know that they hold new writes.
+func TestRun_NotShown(t *testing.T) {
+	for name, c := range map[string]struct{ system, defect, want string }{
+		"the nodes report their positions": {"memory", "", ""},
+		"a dead replica forwards":          {"plain-memory", "deposed-dead", "Not shown to hold new writes: n1, n2, n3."},
+	} {
+		virtually(t, name, func(t *testing.T) {
+			s := cutLeader(t, "cluster.nodes=3", "cluster.system="+c.system, "cluster.options.defects=["+c.defect+"]",
+				"nemesis=[{at: 1s, for: 1s, partition: [n1, rest]}]", "checks=[linearizable, recovery]")
+			outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
+			wantVerdict(t, outcome.Result, checker.Valid, "")
+			wantFirstNote(t, outcome.Result, c.want)
+			again(t, outcome)
+		})
+	}
+}
+
+// Requests put the election off, so the system recovers as soon as the clients stop.
+func TestRun_Outage(t *testing.T) {
+	const named = "Outage: no write succeeded for 2"
+	for name, c := range map[string]struct {
+		set  []string
+		want checker.Verdict
+		note string
+	}{
+		"the failover is known":   {[]string{"timeouts.failover=300ms"}, checker.Invalid, ""},
+		"it is not":               {nil, checker.Vacuous, named},
+		"it is slow":              {[]string{"timeouts.failover=3s"}, checker.Vacuous, named},
+		"a time-out is slow":      {[]string{"timeouts={failover: 300ms, slowest: 15s}"}, checker.Vacuous, named},
+		"clients ask only a part": {[]string{"timeouts.failover=300ms", "workload.clients=2"}, checker.Vacuous, named},
+		"the system is correct":   {[]string{"timeouts.failover=300ms", "cluster.options.defects=[]"}, checker.Valid, ""},
+	} {
+		virtually(t, name, func(t *testing.T) {
+			s := cutLeader(t, append([]string{"cluster.nodes=3", "cluster.options.defects=[load-delays]",
+				"workload.duration=1m", "workload.rate=20/s", "workload.stop=after-faults",
+				"nemesis=[{at: 1s, sequence: [{kill: n1, for: 1s}, {until: written, within: 25s}, {kill: n2, for: 1s}]}]"},
+				c.set...)...)
+			outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
+			r := outcome.Result
+			wantVerdict(t, r, c.want, "")
+			wantFirstNote(t, r, c.note)
+			if found(r, checker.Unavailable) != (c.want == checker.Invalid) {
+				t.Errorf("found %v", r.Found())
+			}
+		})
+	}
+}
+
+// wantFirstNote wants the first note of a result to begin with a text, or no note if that is empty.
+func wantFirstNote(t *testing.T, r *checker.Result, begin string) {
+	t.Helper()
+	if (begin == "") != (len(r.Notes) == 0) || begin != "" && !strings.HasPrefix(r.Notes[0].Text, begin) {
+		t.Errorf("the notes are %q, want %q", r.Notes, begin)
 	}
 }
 

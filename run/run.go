@@ -25,6 +25,7 @@ import (
 	"schism/internal/logtime"
 	"schism/internal/waiting"
 	"schism/nemesis"
+	"schism/run/internal/health"
 	"schism/run/internal/machine"
 	"schism/run/internal/observer"
 	"schism/scenario"
@@ -53,13 +54,13 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 	if v, ok := o.Progress.(Viewer); ok {
 		defer r.view.show(v)()
 	}
-	if err := r.record(ctx); err != nil {
+	if err := r.recordEarlyCrash(r.record(ctx)); err != nil {
 		r.log.Quiet("%s: %v", runFailed, err) // the caller says so, too
 		return nil, fmt.Errorf("%w\n  the log and the history so far are in %s", err, r.dir)
 	}
 	r.view.setPhase(Checking)
 	judged, err := judgeRun(checker.WithEarly(context.WithoutCancel(ctx), r.sayEarly), r.dir)
-	if err == nil && len(judged.result.Anomalies) > 0 {
+	if err == nil && len(judged.result.Anomalies) > 0 && r.cluster != nil {
 		r.keepData(ctx)
 	}
 	if err != nil || !o.Keep { // after an error, the caller would not learn about the cluster
@@ -90,13 +91,14 @@ type run struct {
 	began   time.Time // when the cluster was started
 	log     *runLog
 	view    viewState
-	cluster cluster.Cluster
+	cluster cluster.Cluster // nil if it did not start, or was removed after an error
 	roster  *nemesis.Roster
 	session clients.Session
 	links   *clientlink.Links                // nil: no fault names the clients
 	unfit   atomic.Pointer[cluster.Incident] // what clients did wrong before the history begins
 	runner  *workload.Runner
 	watch   *observer.Observer
+	health  *health.Monitor
 	tally   *tally
 	// generator makes the operations of the clients; nil until they start.
 	generator workload.Generator
@@ -182,8 +184,10 @@ func (r *run) record(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() {
-		if r.leave(ctx); err != nil {
+		r.leave(ctx)
+		if err != nil {
 			r.remove(ctx)
+			r.cluster = nil
 		}
 	}()
 	endStamps := logtime.Stamp(r.dir, r.s.Nodes())
@@ -280,6 +284,7 @@ func (r *run) start(ctx context.Context) error {
 		Log:    r.log.Printf,
 	})
 	if err != nil {
+		r.cluster = nil
 		return fmt.Errorf("start the cluster: %w", err)
 	}
 	system, _ := r.s.Cluster.Options.(systems.Leader)
@@ -288,11 +293,15 @@ func (r *run) start(ctx context.Context) error {
 		Stall: r.s.LivenessLimits().Stall, Absent: r.absent, Hang: r.hang, Log: r.log, Bulky: size > 0,
 		Members: r.roster.Members,
 	})
+	r.health = r.newMonitor()
 	r.view.setLeaders(r.watch.Leaders)
 	return nil
 }
 
 func (r *run) remove(ctx context.Context) {
+	if r.cluster == nil {
+		return
+	}
 	waiting.Next(ctx, "the cluster to be removed")
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
 	defer cancel()
@@ -341,15 +350,11 @@ func (r *run) writers() (nodes []cluster.Node) {
 // beginHistory creates the history and starts the clock of the run at zero: the cluster is ready,
 // and the clients start next.
 func (r *run) beginHistory(ctx context.Context) error {
-	rec, err := history.Create(r.dir.History(), history.Header{
-		Scenario: r.s.Name, Nodes: r.s.Nodes(), Layout: r.s.Layout(), Model: r.kind().Model, Tested: r.tested(ctx),
-	})
+	rec, err := r.createHistory(r.tested(ctx))
 	if err != nil {
 		return err
 	}
-	r.recorder.Store(rec)
-	r.tally = newTally(rec)
-	r.tally.service.Direct = cmp.Or(r.s.Workload.Retry, workload.RetryNone) == workload.RetryNone
+	r.tally = newTally(rec, &r.health.Service)
 	r.runner.Recorder = clientRecorder{r}
 	r.log.clock(rec.Now)
 	r.view.startClock(rec.Now)
@@ -371,10 +376,10 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	defer func() { err = errors.Join(err, stopListening()) }()
 	faults := &nemesis.Nemesis{
 		Schedule: r.s.Nemesis, Seed: r.s.Seed, Length: r.s.Workload.Duration,
-		Leaders: r.watch, Recorder: viewRecorder{rec, &r.view, r.watch, r.tally}, Announce: r.log.Event, Env: env,
+		Leaders: r.watch, Recorder: viewRecorder{rec, &r.view, r.watch, r.health}, Announce: r.log.Event, Env: env,
 	}
 	if r.s.Cluster.GuessLeader {
-		faults.Leaders = nemesis.GuessLeaders(env, r.tally.service.Writers)
+		faults.Leaders = nemesis.GuessLeaders(env, r.health.Fastest)
 	}
 	if err := r.canAsk(); err != nil {
 		return 0, err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/run/internal/health"
 	"schism/run/internal/observer"
 )
 
@@ -186,7 +187,7 @@ type viewRecorder struct {
 	history *history.Recorder
 	view    *viewState
 	watch   *observer.Observer
-	tally   *tally
+	health  *health.Monitor
 }
 
 // Record records e in the history.
@@ -195,7 +196,7 @@ func (s viewRecorder) Record(e history.Event) (history.Event, error) {
 	s.view.addFault(e)
 	if f, fault := history.FaultOf(e); fault {
 		s.watch.ForgetStandstills()
-		s.tally.service.Fault(f, e.At())
+		s.health.Fault(f, e.At())
 	}
 	return e, err
 }

@@ -7,7 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/nemesis"
-	"schism/run/internal/final"
+	"schism/run/internal/health"
 	"schism/scenario"
 )
 
@@ -19,11 +19,11 @@ import (
 const stuckCheck = 4
 
 // stuck reports whether the finding is a system or a node that runs, but does not serve again.
-func (f *Finding) stuck() bool { return strings.Contains(f.Message, final.NoService) }
+func (f *Finding) stuck() bool { return strings.Contains(f.Message, health.NoService) }
 
 // seemsStuck reports whether a run gave up its wait for the system.
 func seemsStuck(r *checker.Result) bool {
-	return slices.ContainsFunc(r.Incidents, func(text string) bool { return strings.Contains(text, final.NoService) })
+	return slices.ContainsFunc(r.Incidents, func(text string) bool { return strings.Contains(text, health.NoService) })
 }
 
 // usualRecovery returns a time in which the system comes back if it is not stuck.

@@ -11,21 +11,17 @@ import (
 	"path/filepath"
 
 	"schism/cluster"
-	"schism/internal/secrets"
 )
 
 // SaveData writes a node's data to a compressed archive of at most about limit bytes. It returns
-// the names of the files that did not fit, and of those in which it has masked a secret. After an
-// error, the archive has the files before it.
-func SaveData(
-	ctx context.Context, c cluster.DataWalker, node, path string, limit int64,
-) (left, masked []string, err error) {
+// the names of the files that did not fit. After an error, the archive has the files before it.
+func SaveData(ctx context.Context, c cluster.DataWalker, node, path string, limit int64) (left []string, err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	file, err := os.Create(path)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	zipped, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
 	out := tar.NewWriter(zipped)
@@ -40,11 +36,11 @@ func SaveData(
 			return nil
 		}
 		h.Uname, h.Gname = "", ""
-		hadSecret, err := secrets.Archive(out, h, in)
-		if hadSecret {
-			masked = append(masked, h.Name)
+		if err := out.WriteHeader(h); err != nil {
+			return err
 		}
+		_, err = io.CopyN(out, in, h.Size)
 		return errors.Join(err, zipped.Flush())
 	})
-	return left, masked, errors.Join(err, out.Close(), zipped.Close(), file.Close())
+	return left, errors.Join(err, out.Close(), zipped.Close(), file.Close())
 }

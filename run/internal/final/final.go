@@ -19,6 +19,7 @@ import (
 	"schism/internal/trial"
 	"schism/internal/wait"
 	"schism/internal/waiting"
+	"schism/run/internal/health"
 	"schism/run/internal/observer"
 	"schism/systems"
 	"schism/workload"
@@ -35,6 +36,7 @@ const finalPoll = 100 * time.Millisecond
 type Reader struct {
 	System   systems.System // it may be a systems.State, and a systems.Settling
 	Observer *observer.Observer
+	Health   *health.Monitor
 	Recorder workload.Recorder
 	Log      observer.Log
 	Report   func(cluster.Incident)
@@ -54,17 +56,10 @@ type Reader struct {
 	ValueSize int
 	Eventual  bool // the system only promises that its nodes agree at the end
 
-	Recovery
 	Lists
 
-	began  time.Time       // of Read, on the clock of the run
-	mu     sync.Mutex      // guards free, served and Service while several lookers read
-	free   history.Process // the first number that no read has used
-	served map[string]bool // the nodes that have answered a read
-	// troubled is true if the cluster did not recover in time for the last reads. Of the nodes, behind
-	// are those that had not caught up with its leader.
-	troubled bool
-	behind   []string
+	health.Reads            // what Read has shown about the nodes
+	mu           sync.Mutex // guards Free and Served while several lookers read
 }
 
 // Scratch is a key for what a run tries out before its history begins. No check knows it.
@@ -72,8 +67,8 @@ const Scratch = "schism-try"
 
 // notReady records why the last reads prove nothing.
 func (r *Reader) notReady(node, what string) {
-	r.troubled = true
-	r.Report(cluster.Incident{Node: node, Kind: NotReady, What: what})
+	r.Troubled = true
+	r.Report(cluster.Incident{Node: node, Kind: health.NotReady, What: what})
 }
 
 func (r *Reader) node(name string) cluster.Node {
@@ -89,7 +84,7 @@ func (r *Reader) holding() []string { return r.Observer.Layout.Holding(r.Observe
 // recover, that is recorded and is not an error: the checkers decide what they still can. If ctx
 // ends, so do the waits and the reads. An error comes from writing the history.
 func (r *Reader) Read(ctx context.Context, process history.Process) error {
-	r.free, r.began = process, clock.Now(ctx)
+	r.Free, r.Began = process, clock.Now(ctx)
 	alive, cancel := context.WithCancelCause(ctx) // ends when the majority is lost: nothing starts nodes from here on
 	defer cancel(nil)
 	go wait.Once(alive, func() bool { return r.QuorumLost(alive) }, func() { cancel(errTooFewLeft) })
@@ -139,15 +134,11 @@ func cutShort(ctx context.Context) bool {
 	return ctx.Err() != nil && !errors.Is(context.Cause(ctx), errTooFewLeft)
 }
 
-// NotReady is the incident of a cluster that does not serve, although all faults are over. Nothing
-// is known about its data.
-const NotReady cluster.IncidentKind = "not-ready"
-
 // readyAgain waits until the cluster is as ready as it was when the run began.
 func (r *Reader) readyAgain(ctx context.Context) {
 	bounded, cancel := context.WithTimeout(ctx, r.Recover)
 	defer cancel()
-	state, err := r.Observer.AwaitReady(bounded)
+	state, err := r.Health.AwaitReady(bounded)
 	if cutShort(ctx) {
 		if err != nil {
 			r.Log.Printf("! not every node had recovered: %v", err)
@@ -155,7 +146,7 @@ func (r *Reader) readyAgain(ctx context.Context) {
 		return
 	}
 	if err != nil {
-		r.notReady(wholeCluster, "the cluster did not become ready again after the last fault: "+err.Error())
+		r.notReady("", "the cluster did not become ready again after the last fault: "+err.Error())
 		return
 	}
 	r.Log.Event("after the last fault %s", state)
@@ -165,6 +156,10 @@ func (r *Reader) readyAgain(ctx context.Context) {
 // the states of the nodes prove nothing: they are not read, and the run cannot be valid.
 func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 	system, knows := r.System.(systems.Settling)
+	if described, may := system.(interface{ Settles() bool }); may {
+		knows = described.Settles()
+	}
+	r.Agreed = knows || r.Observer.HasPositions()
 	if !knows {
 		return true
 	}
@@ -222,7 +217,7 @@ func (r *Reader) recovered(ctx context.Context) (observer.Recovery, error) {
 	defer cancel()
 	began := time.Now()
 	reached, err := r.Observer.CaughtUp(bounded)
-	r.troubled = err != nil
+	r.Troubled = err != nil
 	switch {
 	case err == nil:
 		r.Log.Event("all nodes have caught up after %v", time.Since(began).Round(time.Millisecond))
@@ -236,7 +231,7 @@ func (r *Reader) recovered(ctx context.Context) (observer.Recovery, error) {
 		r.Log.Printf("the cluster did not recover within %v: %v", r.Recover, err)
 		return reached, nil
 	}
-	r.behind = reached.Behind
+	r.Behind = reached.Behind
 	return reached, r.Observer.RecordLags(ctx, reached)
 }
 
@@ -326,16 +321,16 @@ func (r *Reader) foreign(s history.FinalState) bool {
 
 // note notes the outcome of one of the last reads.
 func (r *Reader) note(p history.Process, node string, outcome history.Kind) {
-	if r.served == nil {
-		r.served = make(map[string]bool)
+	if r.Served == nil {
+		r.Served = make(map[string]bool)
 	}
-	r.free, r.served[node] = max(r.free, p+1), r.served[node] || outcome == history.OK
+	r.Free, r.Served[node] = max(r.Free, p+1), r.Served[node] || outcome == history.OK
 }
 
 // notLookedAt records why the final looks did not come to their end. Nothing is missing if it is
 // empty.
 func (r *Reader) notLookedAt(missing string) {
 	if missing != "" {
-		r.notReady(wholeCluster, missing)
+		r.notReady("", missing)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/trial"
+	"schism/run/internal/health"
 	"schism/run/internal/observer"
 	"schism/systems"
 )
@@ -35,11 +36,12 @@ func unready(t *testing.T) (*Reader, *[]cluster.Incident) {
 	}
 	t.Cleanup(func() { _ = l.Close() })
 	var incidents []cluster.Incident
+	o := observer.New(observer.Config{
+		Program: cluster.Program{Ports: []cluster.Port{{Name: cluster.ClientPort}}},
+		Cluster: listening{n1: l.Addr().String()}, Nodes: []string{"n1", "n2"},
+	})
 	return &Reader{
-		Observer: observer.New(observer.Config{
-			Program: cluster.Program{Ports: []cluster.Port{{Name: cluster.ClientPort}}},
-			Cluster: listening{n1: l.Addr().String()}, Nodes: []string{"n1", "n2"},
-		}),
+		Observer: o, Health: &health.Monitor{Observer: o},
 		Log: unrecorded{}, Recover: 50 * time.Millisecond,
 		Report: func(i cluster.Incident) { incidents = append(incidents, i) },
 	}, &incidents
@@ -97,7 +99,7 @@ func TestReader_ForeignState(t *testing.T) {
 		keys int
 	}{"x": {true, 1}, "/x": {false, 1}, trial.Key(time.Now()): {true, 0}} {
 		r, _ := unready(t)
-		r.Recorder, r.Keys = Unrecorded{}, []string{"x", "y"}
+		r.Recorder, r.Keys = health.Unrecorded{}, []string{"x", "y"}
 		state, ok, err := r.finalState(t.Context(), holding{key: key}, 0, "n1", 0)
 		if err != nil || ok != want.ok || len(state.State) != want.keys {
 			t.Errorf("%s: got %v, %v, %v", key, state, ok, err)

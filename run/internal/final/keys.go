@@ -76,6 +76,6 @@ func (r *Reader) lookers() int {
 func (r *Reader) newProcess() history.Process {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.free++
-	return r.free - 1
+	r.Free++
+	return r.Free - 1
 }

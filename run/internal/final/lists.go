@@ -14,6 +14,7 @@ import (
 	"schism/internal/wait"
 	"schism/internal/waiting"
 	"schism/nemesis"
+	"schism/run/internal/health"
 )
 
 // Lists has what a Reader needs to compare the members that the nodes list with those that the run
@@ -23,6 +24,8 @@ type Lists struct {
 	Rostered   cluster.Cluster    // as a nemesis.Roster shows it; nil: the members never change
 	// Spread is how long a change may take to reach a node that has caught up.
 	Spread time.Duration
+	// MayRejoin reports whether a removed node may have joined again by itself.
+	MayRejoin func(node string) bool
 }
 
 // Wrong waits until each of some nodes lists exactly the members. It returns the last lists if they
@@ -63,27 +66,26 @@ func entries(list map[string]bool) []string {
 	return all
 }
 
-// ReadLists follows Read. It reports members whose lists stay wrong. If all have the same one, the
-// system may have dropped a node that was away, or taken back one that runs.
+// ReadLists follows Read. It reports members whose lists stay wrong. That proves nothing if all
+// have the same one, and the system may have made each difference by itself.
 func (r *Reader) ReadLists(run context.Context) {
-	if r.Membership == nil || r.troubled || r.Disturbed() || run.Err() != nil {
+	if r.Membership == nil || r.Troubled || r.Health.Disturbed() || run.Err() != nil {
 		return // a node that is behind has an old list
 	}
 	waiting.Next(run, "the nodes to list their members")
-	ctx, cancel := clock.WithTimeout(run, time.Duration(float64(r.Spread)/max(leastShare, r.Share())))
+	ctx, cancel := clock.WithTimeout(run, time.Duration(float64(r.Spread)/max(health.LeastShare, r.Health.Share())))
 	defer cancel()
 	members, nodes := r.Observer.Members(), r.holding()
 	lists, err := r.Wrong(ctx, nodes, members.Nodes)
 	if run.Err() != nil || lists == nil {
 		return
 	} else if err != nil {
-		r.notReady(wholeCluster, err.Error())
+		r.notReady("", err.Error())
 		return
 	}
-	kind, known := NotReady, slices.Concat(members.Nodes, members.Removed)
+	kind := health.NotReady
 	for _, list := range lists {
-		if !slices.Equal(list, lists[nodes[0]]) ||
-			slices.ContainsFunc(list, func(entry string) bool { return !slices.Contains(known, entry) }) {
+		if !slices.Equal(list, lists[nodes[0]]) || !r.mayBeOwnChange(list, members) {
 			kind = history.WrongMembers
 		}
 	}
@@ -93,4 +95,14 @@ func (r *Reader) ReadLists(run context.Context) {
 				strings.Join(lists[node], ", "), strings.Join(members.Nodes, ", "))})
 		}
 	}
+}
+
+// mayBeOwnChange reports whether a system may have a list by its own choice: it may drop a member
+// that was away, and take back a node that joins when it starts.
+func (r *Reader) mayBeOwnChange(list []string, members history.Members) bool {
+	unexplained := func(entry string) bool {
+		return !members.Has(entry) && !(slices.Contains(members.Removed, entry) && r.MayRejoin(entry))
+	}
+	lost := func(node string) bool { return !slices.Contains(list, node) && !r.Health.WasAway(node) }
+	return !slices.ContainsFunc(list, unexplained) && !slices.ContainsFunc(members.Nodes, lost)
 }

@@ -14,6 +14,7 @@ import (
 	"schism/internal/reasons"
 	"schism/internal/wait"
 	"schism/internal/waiting"
+	"schism/run/internal/health"
 	"schism/workload"
 )
 
@@ -27,7 +28,7 @@ func (r *Reader) finalLooks(
 	if r.Kind.Look == nil {
 		return looks, "", nil
 	}
-	r.free = process
+	r.Free = process
 	l := r.newLooker(through)
 	defer l.close()
 	waiting.Next(ctx, "the final reads")
@@ -142,7 +143,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 			if err != nil {
 				return "", err
 			}
-			if a.Kind != history.OK && took >= min(promptly, l.timeout) && !l.Kind.Drains {
+			if a.Kind != history.OK && took >= min(health.Promptly, l.timeout) && !l.Kind.Drains {
 				late, timedOut = append(late, node), timedOut || took >= l.timeout
 			}
 			switch {
@@ -279,8 +280,8 @@ func (l *looker) finalLook(ctx context.Context, node, key string) (a workload.An
 	l.heard[node] = l.heard[node] || a.Kind == history.OK || took < l.timeout
 	l.mu.Lock()
 	l.note(process, node, a.Kind)
-	l.Service.of(reads).now[node] = a.Kind == history.OK
 	l.mu.Unlock()
+	l.Health.NoteLastRead(node, a.Kind == history.OK)
 	if d, ok := l.Generator.(workload.Deliverer); ok {
 		d.Done(op, a)
 	}

@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/run/internal/health"
 	"schism/workload"
 )
 
 // unrecorded is a Recorder and a Log that drop everything.
-type unrecorded struct{ Unrecorded }
+type unrecorded struct{ health.Unrecorded }
 
 func (unrecorded) Printf(string, ...any) {}
 func (unrecorded) Event(string, ...any)  {}
@@ -24,7 +25,7 @@ func readerOf(name string, dial func(string) workload.Client, limit time.Duratio
 	kind, _ := workload.Find(name)
 	return &Reader{
 		Recorder: unrecorded{}, Log: unrecorded{}, Limit: limit, Kind: kind, Keys: keys, Dial: dial,
-		Timeout: 50 * time.Millisecond, Recovery: Recovery{Service: new(Service)},
+		Timeout: 50 * time.Millisecond, Health: new(health.Monitor),
 	}
 }
 
@@ -294,7 +295,7 @@ func TestFinalLooks_SideBySide(t *testing.T) {
 				read[e.Node+e.Key] = true
 			}
 		}
-		if len(read) != 2*keys || 2*len(processes) != len(book.events) || processes[r.free] {
+		if len(read) != 2*keys || 2*len(processes) != len(book.events) || processes[r.Free] {
 			t.Errorf("%d reads succeeded; %d events have %d processes", len(read), len(book.events), len(processes))
 		}
 	})

@@ -45,7 +45,7 @@ func Start(ctx context.Context, _ cluster.Runtime, spec cluster.Spec) (cluster.C
 	for _, name := range spec.Nodes {
 		c.nodes[name] = &node{state: cluster.Stopped, data: make(data)}
 	}
-	c.members = cluster.View{Nodes: spec.Nodes, Spares: spec.Spares}.Founders()
+	c.members = c.founders()
 	for _, name := range c.members {
 		if err := c.StartNode(ctx, name); err != nil {
 			return nil, err

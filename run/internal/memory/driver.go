@@ -3,6 +3,7 @@ package memory
 import (
 	"context"
 	"errors"
+	"time"
 
 	"schism/clients"
 	"schism/cluster"
@@ -31,6 +32,9 @@ func (client) Close() {}
 func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 	hangs := false
 	err := ask(ctx, cl.to, func(c *Cluster, n *node) {
+		if c.has(loadDelays) && c.term > 0 {
+			c.vacant = time.Now()
+		}
 		switch {
 		case n.refuses:
 			a = workload.Answer{Kind: history.Fail, Error: "still loading"}

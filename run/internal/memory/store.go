@@ -20,6 +20,8 @@ const (
 	deposedLate   = "deposed-late"   // it follows the next leader only after backOff
 	deposedLoads  = "deposed-loads"  // no defect: it applies nothing for loadTime
 	deposedSkips  = "deposed-skips"  // it skips the entries that it has missed
+	deposedDead   = "deposed-dead"   // it holds nothing more and never votes, but forwards requests
+	loadDelays    = "load-delays"    // each request of a client puts an election off
 	wedged        = "wedged"         // all leaders but the first refuse writes
 	writesHang    = "writes-hang"    // with wedged: they never answer them
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
@@ -27,12 +29,14 @@ const (
 
 	declines       = "declines"        // no defect: it refuses all changes of its members
 	ignoresChanges = "ignores-changes" // it accepts them, and does nothing
+	revertsChanges = "reverts-changes" // a new leader goes back to the first members
 	restartForgets = "restart-forgets" // a restarted node lists the first members for good
 	cannotStart    = "cannot-start"    // in an upgrade: the node exits at its start
 )
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
-	deposedLoads, wedged, writesHang, leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart}
+	deposedLoads, wedged, writesHang, leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart,
+	deposedDead, loadDelays, revertsChanges}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -74,6 +78,10 @@ func (n *node) joins() bool { return !time.Now().Before(n.away) }
 
 func (c *Cluster) has(defect string) bool { return slices.Contains(c.defects, defect) }
 
+func (c *Cluster) founders() []string {
+	return cluster.View{Nodes: c.spec.Nodes, Spares: c.spec.Spares}.Founders()
+}
+
 // talk reports whether two nodes work and hear each other.
 func (c *Cluster) talk(a, b string) bool {
 	return c.nodes[a].works() && c.nodes[b].works() &&
@@ -91,8 +99,11 @@ func (c *Cluster) count(cond func(name string) bool) (n int) {
 }
 
 func (c *Cluster) hasMajority(name string) bool {
-	follows := func(other string) bool { return c.talk(name, other) && c.nodes[other].joins() }
-	return slices.Contains(c.members, name) && 2*c.count(follows) > len(c.members)
+	follows := func(other string) bool {
+		n := c.nodes[other]
+		return c.talk(name, other) && n.joins() && !(n.deposed && c.has(deposedDead))
+	}
+	return slices.Contains(c.members, name) && follows(name) && 2*c.count(follows) > len(c.members)
 }
 
 // served reports whether a node talks with a leader that has a majority.
@@ -122,6 +133,9 @@ func (c *Cluster) step() {
 	case c.leader == "" && time.Since(c.vacant) >= election:
 		c.leader = next
 		c.term++
+		if c.has(revertsChanges) {
+			c.members = c.founders()
+		}
 	}
 	if c.has(lostWrites) && c.count(func(name string) bool { return c.nodes[name].state != cluster.Stopped }) == 0 {
 		c.log = nil
@@ -138,7 +152,7 @@ func (c *Cluster) step() {
 			n.term, n.leader = c.term, c.leader
 			c.apply(n)
 			if n.lists = c.members; c.has(restartForgets) && n.starts > 1 {
-				n.lists = cluster.View{Nodes: c.spec.Nodes, Spares: c.spec.Spares}.Founders()
+				n.lists = c.founders()
 			}
 		}
 	}
@@ -163,7 +177,8 @@ func (c *Cluster) depose(n *node) {
 func (c *Cluster) apply(n *node) {
 	for _, e := range c.log[n.applied:] {
 		if time.Now().Before(n.loaded) ||
-			n.deposed && (c.has(deposedStuck) || c.has(deposedSlow) && time.Since(n.last) < slowApply) {
+			n.deposed && (c.has(deposedStuck) || c.has(deposedDead) ||
+				c.has(deposedSlow) && time.Since(n.last) < slowApply) {
 			return
 		}
 		n.data[e.key], n.last = e.value, time.Now()

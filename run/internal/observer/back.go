@@ -15,7 +15,7 @@ func (s sighting) committed() uint64 { return max(s.status.Commit, s.status.Appl
 // If ctx ends first, or all missing nodes have exited, it returns the best state that it saw: a
 // single late answer does not mean that a node has fallen behind again.
 func (o *Observer) CaughtUp(ctx context.Context) (best Recovery, err error) {
-	ctx, cancel := o.whileUp(ctx, func() []string {
+	ctx, cancel := o.WhileUp(ctx, func() []string {
 		o.mu.Lock()
 		defer o.mu.Unlock()
 		return o.recovery(o.fresh()).Behind
@@ -45,35 +45,9 @@ func (o *Observer) Answered(node string, since time.Time) bool {
 	return ok && s.err == nil && s.at.After(since)
 }
 
-// Back waits until a restarted node answers, leads or follows the leader, and has applied what the
-// leader had committed when the wait began. A node that is not polled must
-// pass the readiness check.
-func (o *Observer) Back(ctx context.Context, node string) error {
-	if !o.Polls(node) {
-		return o.Program.AwaitReady(ctx, o.Cluster, node, nil)
-	}
-	return o.back(ctx, node)
-}
-
-// NotBack is Back for all members that are polled, if they have one leader. It says what is
-// missing, which may also be a node that is astray, or returns "".
-func (o *Observer) NotBack(ctx context.Context) string {
-	nodes := slices.DeleteFunc(o.Present(), func(node string) bool { return !o.Polls(node) })
-	if len(nodes) == 0 || len(o.Layout.DataAt) > 1 {
-		return ""
-	}
-	if err := o.back(ctx, nodes...); err != nil {
-		return err.Error()
-	}
-	for _, node := range nodes {
-		if why := o.Astray(node); why != "" {
-			return node + ": " + why
-		}
-	}
-	return ""
-}
-
-func (o *Observer) back(ctx context.Context, nodes ...string) error {
+// AwaitApplied waits until some nodes answer, are in the term of the leader, and have applied what
+// it had committed when the wait began.
+func (o *Observer) AwaitApplied(ctx context.Context, nodes ...string) error {
 	began := time.Now() // older answers may come from before the restart
 	committed, known := uint64(0), false
 	what := strings.Join(nodes, ", ") + " to answer and to apply what is committed"
@@ -87,4 +61,17 @@ func (o *Observer) back(ctx context.Context, nodes ...string) error {
 			return !s.at.After(began) || s.status.Term != leader.status.Term || s.status.Applied < committed
 		})
 	})
+}
+
+// HasPositions reports whether the nodes say how far they have applied their log. Otherwise
+// CaughtUp shows only that they answer.
+func (o *Observer) HasPositions() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, s := range o.seen {
+		if s.committed() > 0 {
+			return true
+		}
+	}
+	return false
 }

@@ -367,6 +367,14 @@ func (o *Observer) Leader(ctx context.Context) (leader string, err error) {
 	return leader, err
 }
 
+// CurrentLeader returns the node that claims to lead now, or "". replaced is true if several nodes
+// have led since the history began.
+func (o *Observer) CurrentLeader() (leader string, replaced bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return leaderOf(o.fresh()), len(o.led) > 1
+}
+
 // LastLeaders waits until a node leads, and another one led before it.
 func (o *Observer) LastLeaders(ctx context.Context) (leader, former string, err error) {
 	err = o.await(ctx, "a leader and a former leader", func(seen map[string]sighting) bool {

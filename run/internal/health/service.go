@@ -1,4 +1,4 @@
-package final
+package health
 
 import (
 	"cmp"
@@ -11,15 +11,15 @@ import (
 	"schism/history"
 )
 
-// duty is a kind of operations that a node may serve.
-type duty string
+// kind is a kind of operations that a node may serve.
+type kind string
 
 const (
-	reads  duty = "reads"
-	writes duty = "writes"
+	reads  kind = "reads"
+	writes kind = "writes"
 )
 
-func dutyOf(f string, value history.Value) duty {
+func kindOf(f string, value history.Value) kind {
 	if !history.TraitsOf(f).Shows && history.Changes(f, value) {
 		return writes
 	}
@@ -34,31 +34,32 @@ type Service struct {
 
 	mu      sync.Mutex
 	calls   map[history.Process]history.Event // that are open
-	duties  map[duty]*served
+	kinds   map[kind]*served
 	faulted bool
 	fault   time.Duration         // time of the last event of a fault
 	active  map[int]time.Duration // when each fault struck, by its ID
 	longest time.Duration         // of all faults
 	harmed  bool                  // a fault may have left damage behind
+	away    map[string]bool       // the nodes that a fault has stopped or cut off since they joined
 	// writers has the fastest write of each node that was sent after the last event of a fault.
 	writers map[string]time.Duration
 }
 
-// served is what the nodes did about one duty.
+// served is what the nodes did about one kind.
 type served struct {
 	last  map[string]time.Duration // when each node last succeeded
 	now   map[string]bool          // its last operation did, and was sent after the last fault
 	early []string                 // the nodes of the successes before the first fault, in order
 }
 
-func (s *Service) of(d duty) *served {
-	if s.duties == nil {
-		s.duties = make(map[duty]*served)
+func (s *Service) of(k kind) *served {
+	if s.kinds == nil {
+		s.kinds = make(map[kind]*served)
 	}
-	if s.duties[d] == nil {
-		s.duties[d] = &served{last: make(map[string]time.Duration), now: make(map[string]bool)}
+	if s.kinds[k] == nil {
+		s.kinds[k] = &served{last: make(map[string]time.Duration), now: make(map[string]bool)}
 	}
-	return s.duties[d]
+	return s.kinds[k]
 }
 
 // Note adds an event of a client. A node that sends a client on to the leader has served it too.
@@ -78,17 +79,19 @@ func (s *Service) Note(e history.Event) {
 	if s.Direct {
 		e.Node = call.Node
 	}
-	d, ok := dutyOf(call.F, call.Value), e.Kind == history.OK
-	of, recent := s.of(d), call.At() >= s.fault
+	k, ok := kindOf(call.F, call.Value), e.Kind == history.OK
+	of, recent := s.of(k), call.At() >= s.fault
 	if history.Served(e.Kind, e.Error) {
-		if took := e.At() - call.At(); d == writes && recent {
+		if k == writes && recent {
+			took := e.At() - call.At()
 			s.writers[answeredBy] = min(took, cmp.Or(s.writers[answeredBy], took))
 		}
 		if !ok {
 			return // a node may see a mismatch although it cannot write
 		}
 	}
-	if of.now[e.Node] = ok && recent; !ok {
+	of.now[e.Node] = ok && recent
+	if !ok {
 		return
 	}
 	of.last[e.Node] = e.At()
@@ -108,7 +111,7 @@ func (s *Service) Fault(f history.Fault, at time.Duration) {
 		return
 	}
 	if s.active == nil {
-		s.active = make(map[int]time.Duration)
+		s.active, s.away = make(map[int]time.Duration), make(map[string]bool)
 	}
 	if struck, known := s.active[f.ID]; known {
 		s.longest = max(s.longest, at-struck)
@@ -117,25 +120,59 @@ func (s *Service) Fault(f history.Fault, at time.Duration) {
 	}
 	s.faulted, s.fault = true, at
 	clear(s.writers)
-	s.harmed = s.harmed || len(f.Effects.Any(history.Damaged, history.DiskFailed, history.Commanded)) > 0
-	for _, of := range s.duties {
+	s.harmed = s.harmed || len(f.Effects.Any(history.Damaged, history.Commanded)) > 0
+	s.noteAway(f)
+	for _, of := range s.kinds {
 		clear(of.now)
 	}
 }
 
-// Written reports whether the system has served a write that was sent after the last fault began or
-// ended.
-func (s *Service) Written() bool { return len(s.Writers()) > 0 }
+// noteAway notes the nodes that lose more than one peer by a fault.
+func (s *Service) noteAway(f history.Fault) {
+	peers := make(map[string]string)
+	for _, link := range f.Cut {
+		for i, node := range link {
+			peers[node] = cmp.Or(peers[node], link[1-i])
+			s.away[node] = s.away[node] || peers[node] != link[1-i]
+		}
+	}
+	for _, node := range f.Effects.Any(history.Down, history.Restarted, history.Paused, history.DiskFailed) {
+		s.away[node] = true
+	}
+	for _, node := range f.Effects[history.Joined] {
+		s.away[node] = false
+	}
+}
 
-// Stalled reports whether the system has served writes, but no such one.
-func (s *Service) Stalled() bool {
+// WasAway reports whether a fault has stopped a node or cut it off since it joined.
+func (s *Service) WasAway(node string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.away[node]
+}
+
+// NoteLastRead notes whether a node has served one of the last reads of a run.
+func (s *Service) NoteLastRead(node string, ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.of(reads).now[node] = ok
+}
+
+// written reports whether the system has served a write that was sent after the last fault began or
+// ended.
+func (s *Service) written() bool { return len(s.Fastest()) > 0 }
+
+// stalled reports whether the system has served writes, but none since the last fault began or
+// ended.
+func (s *Service) stalled() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.of(writes).last) > 0 && len(s.writers) == 0
 }
 
-// Writers returns the nodes that have answered these writes, the fastest first.
-func (s *Service) Writers() []string {
+// Fastest returns the nodes that have answered writes since the last fault began or ended, the
+// fastest first.
+func (s *Service) Fastest() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.SortedFunc(maps.Keys(s.writers), func(a, b string) int {
@@ -143,16 +180,16 @@ func (s *Service) Writers() []string {
 	})
 }
 
-// NotResumed describes a node that has not served since the last fault what all served before the
+// notResumed describes a node that has not served since the last fault what all served before the
 // first one, or returns "". Clients that retry may have left a node for good, so they prove
 // nothing.
-func (s *Service) NotResumed(readers, writers []string) string {
+func (s *Service) notResumed(readers, writers []string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for d, nodes := range map[duty][]string{reads: readers, writes: writers} {
-		i := slices.IndexFunc(nodes, func(node string) bool { return s.of(d).last[node] < s.fault })
-		if i >= 0 && s.Direct && s.owedByEach(d, nodes) {
-			return fmt.Sprintf("%s has served no %s since the last fault", nodes[i], d)
+	for k, nodes := range map[kind][]string{reads: readers, writes: writers} {
+		i := slices.IndexFunc(nodes, func(node string) bool { return s.of(k).last[node] < s.fault })
+		if i >= 0 && s.Direct && s.owedByEach(k, nodes) {
+			return fmt.Sprintf("%s has served no %s since the last fault", nodes[i], k)
 		}
 	}
 	return ""
@@ -162,15 +199,15 @@ func (s *Service) NotResumed(readers, writers []string) string {
 
 // owedByEach reports whether all these nodes served side by side before the first fault. Where only
 // the leader serves, each node may have served too, but one after the other.
-func (s *Service) owedByEach(d duty, nodes []string) bool {
-	early := s.of(d).early
+func (s *Service) owedByEach(k kind, nodes []string) bool {
+	early := s.of(k).early
 	return len(early) >= 2*len(nodes) && !slices.ContainsFunc(nodes, func(n string) bool {
 		return !slices.Contains(early, n)
 	})
 }
 
 // byRecency returns the nodes in the order of their last successes, the latest first.
-func (s *Service) byRecency(d duty, nodes []string) []string {
-	last := s.of(d).last
+func (s *Service) byRecency(k kind, nodes []string) []string {
+	last := s.of(k).last
 	return slices.SortedStableFunc(slices.Values(nodes), func(a, b string) int { return cmp.Compare(last[b], last[a]) })
 }

@@ -1,6 +1,7 @@
-package final
+package health
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/cluster"
 	"schism/history"
 	"schism/internal/reasons"
 	"schism/workload"
@@ -16,8 +18,8 @@ import (
 const (
 	// slowProbe is the least time-out of an operation that decides whether a node serves.
 	slowProbe = 5 * time.Second
-	// promptly is how soon a node answers if it gets enough of the machine.
-	promptly = 250 * time.Millisecond
+	// Promptly is how soon a node answers if it gets enough of the machine.
+	Promptly = 250 * time.Millisecond
 )
 
 // wholeCluster stands in the place of a node.
@@ -35,7 +37,8 @@ type failure struct {
 // prober finds out whether the system serves. Its writes come after the last reads, and no later
 // read would show them. So they go to unused keys, and are no part of the history.
 type prober struct {
-	*Reader
+	*Monitor
+	End
 	thorough bool // it asks all nodes, and writes
 	// last is true in the round before a report. That one swaps the used and the unused keys, in case
 	// a key is the cause: a list may be too long, or a client may know only some keys. The history
@@ -48,12 +51,8 @@ type prober struct {
 	answers      int // of this round, even late ones
 }
 
-func newProber(r *Reader, thorough bool) *prober {
-	return &prober{Reader: r, thorough: thorough, random: workload.Random(0)}
-}
-
 // unheard reports whether a fault has restarted the node, and it has served none of the last reads.
-func (p *prober) unheard(node string) bool { return p.Restarted(node) && !p.served[node] }
+func (p *prober) unheard(node string) bool { return p.Restarted(node) && !p.Served[node] }
 
 func (p *prober) suspects() []string {
 	if p.thorough {
@@ -64,13 +63,12 @@ func (p *prober) suspects() []string {
 
 // round returns those of the suspects that do not serve.
 func (p *prober) round(ctx context.Context, suspects []string) (failures []failure) {
-	p.prompt, p.late, p.answers = 0, 0, 0
 	for _, node := range suspects {
 		var f failure
 		if node == wholeCluster {
 			f = p.ofCluster(ctx)
 		} else {
-			f = p.ofNode(ctx, node, p.troubled || p.unheard(node))
+			f = p.ofNode(ctx, node, p.Troubled || p.unheard(node))
 		}
 		if f.why != "" {
 			failures = append(failures, f)
@@ -79,41 +77,42 @@ func (p *prober) round(ctx context.Context, suspects []string) (failures []failu
 	return failures
 }
 
-// at returns the nodes at which clients may ask for something.
-func (p *prober) at(d duty) []string {
-	return slices.DeleteFunc(p.Observer.Present(), func(n string) bool { return !slices.Contains(p.places(d), n) })
-}
-
-func (p *prober) places(d duty) []string {
-	return map[duty][]string{reads: p.Readers, writes: p.Writers}[d]
-}
-
 // ofCluster asks whether some node serves writes, and some node reads, if any ever did.
 func (p *prober) ofCluster(ctx context.Context) failure {
-	for _, d := range []duty{writes, reads} {
-		of, nodes := p.Service.of(d), p.Service.byRecency(d, p.at(d))
+	for _, k := range []kind{writes, reads} {
+		of, nodes := p.of(k), p.byRecency(k, p.at(k))
 		if len(of.last) == 0 || len(nodes) == 0 || slices.ContainsFunc(nodes, func(n string) bool { return of.now[n] }) {
 			continue
 		}
-		var f failure
-		var refused reasons.Count
-		if slices.ContainsFunc(nodes, func(node string) bool {
-			why := p.refusal(ctx, node, d)
-			refused.Add(node, "", why)
-			f.doubt += clientDoubt(why, f.doubt)
-			return why == ""
-		}) {
+		f := p.askInTurn(ctx, nodes, k)
+		if f.why == "" {
 			continue
 		}
-		if len(nodes) < len(p.serving()) {
-			f.doubt = fmt.Sprintf("clients send %s only to %s, and another node may serve them now", d,
-				strings.Join(p.at(d), ", "))
+		if len(nodes) < len(p.Observer.Layout.Serving(p.Observer.Present())) {
+			f.doubt = fmt.Sprintf("clients send %s only to %s, and another node may serve them now", k,
+				strings.Join(p.at(k), ", "))
 		}
-		f.why = fmt.Sprintf("all %s fail (%s), and the last one succeeded at %.3f s", d, refused.ByNode(),
+		f.why = fmt.Sprintf("all %s fail (%s), and the last one succeeded at %.3f s", k, f.why,
 			of.last[nodes[0]].Seconds())
 		return f
 	}
 	return failure{}
+}
+
+// askInTurn asks nodes for an operation until one serves it. Otherwise the failure has their
+// reasons.
+func (p *prober) askInTurn(ctx context.Context, nodes []string, k kind) (f failure) {
+	var refused reasons.Count
+	for _, node := range nodes {
+		why := p.refusal(ctx, node, k)
+		if why == "" {
+			return failure{}
+		}
+		refused.Add(node, "", why)
+		f.doubt += clientDoubt(why, f.doubt)
+	}
+	f.why = cmp.Or(refused.ByNode(), "no node was asked")
+	return f
 }
 
 // ofNode asks whether a node does what every node did before the faults. With check, it must also
@@ -129,19 +128,19 @@ func (p *prober) ofNode(ctx context.Context, node string, check bool) failure {
 		}
 	}
 	astray := p.Observer.Astray(node)
-	if astray == "" && slices.Contains(p.behind, node) && !p.unheard(node) {
+	if astray == "" && slices.Contains(p.Behind, node) && !p.unheard(node) {
 		return failure{} // it is stuck or slow, which its lag shows
 	}
-	for _, d := range []duty{reads, writes} {
-		founders := p.Observer.Layout.Founders(p.places(d)).Nodes
-		owed := slices.Contains(p.at(d), node) && p.Service.owedByEach(d, founders) && (p.thorough || d == reads)
-		if !owed || p.Service.of(d).now[node] {
+	for _, k := range []kind{reads, writes} {
+		founders := p.Observer.Layout.Founders(p.places(k)).Nodes
+		owed := slices.Contains(p.at(k), node) && p.owedByEach(k, founders) && (p.thorough || k == reads)
+		if !owed || p.of(k).now[node] {
 			continue
 		}
-		why := p.refusal(ctx, node, d)
+		why := p.refusal(ctx, node, k)
 		if doubt := clientDoubt(why, ""); why != "" && (p.thorough || doubt == "") {
-			return failure{node: node, dead: d == reads, doubt: doubt,
-				why: fmt.Sprintf("its %s fail (%s), although every node served them before the first fault", d, why)}
+			return failure{node: node, dead: k == reads, doubt: doubt,
+				why: fmt.Sprintf("its %s fail (%s), although every node served them before the first fault", k, why)}
 		}
 	}
 	if !p.thorough || astray == "" || slices.Contains(p.at(writes), node) && p.refusal(ctx, node, writes) == "" {
@@ -164,36 +163,36 @@ func (p *prober) ready(ctx context.Context, node string) error {
 	defer cancel()
 	err := p.Observer.Program.CheckReady(patient, p.Observer.Cluster, node)
 	if err == nil && p.Observer.Polls(node) {
-		_, err = p.Observer.System.Status(patient, p.node(node))
+		_, err = p.Observer.System.Status(patient, cluster.Node{Name: node, Cluster: p.Observer.Cluster})
 	}
 	return err
 }
 
 // refusal asks a node for an operation with a new client. It returns "" if the node serves it, and
 // else the reason. A client may learn from refusals where the leader is, so it tries a few times.
-func (p *prober) refusal(ctx context.Context, node string, d duty) (why string) {
+func (p *prober) refusal(ctx context.Context, node string, k kind) (why string) {
 	client := p.Dial(node)
 	defer client.Close()
 	why = "it was not asked"
 	for range len(p.Observer.Nodes) + 1 {
-		op, from, ok := p.operation(d)
+		op, from, ok := p.operation(k)
 		if workload.Prepare(ctx, client); !ok || ctx.Err() != nil || p.err != nil {
 			break
 		}
-		a, took := p.do(client, node, op, d == reads && !p.last)
+		a, took := p.do(client, node, op, k == reads && !p.last)
 		from.Done(op, a)
 		sent := !strings.HasPrefix(a.Error, history.NotSent)
 		answered := sent && took < slowProbe
 		if answered {
 			p.answers++
 		}
-		if sent && (took < promptly || p.alert(ctx, node)) {
+		if sent && (took < Promptly || p.alert(ctx, node)) {
 			p.prompt++
 		} else {
 			p.late++
 		}
 		if history.Served(a.Kind, a.Error) {
-			p.Service.of(d).now[node] = true
+			p.of(k).now[node] = true
 			return ""
 		}
 		if why = a.Error; !answered || a.Kind != history.Fail {
@@ -209,19 +208,19 @@ func (p *prober) alert(ctx context.Context, node string) bool {
 	if !p.Observer.Polls(node) {
 		return false
 	}
-	brief, cancel := context.WithTimeout(ctx, promptly)
+	brief, cancel := context.WithTimeout(ctx, Promptly)
 	defer cancel()
-	_, err := p.Observer.System.Status(brief, p.node(node))
+	_, err := p.Observer.System.Status(brief, cluster.Node{Name: node, Cluster: p.Observer.Cluster})
 	return err == nil
 }
 
 // operation returns a read or a write, and the generator that must hear of its answer.
-func (p *prober) operation(d duty) (op workload.Op, from workload.Generator, ok bool) {
+func (p *prober) operation(k kind) (op workload.Op, from workload.Generator, ok bool) {
 	from, keys := p.Generator, p.Keys
-	if (d == writes) != p.last {
+	if (k == writes) != p.last {
 		from, keys = p.Unused, append(p.Unused.Keys(), keys...) // some generators begin without keys
 	}
-	if d == reads {
+	if k == reads {
 		if p.Kind.Look == nil || len(keys) == 0 {
 			return op, from, false
 		}
@@ -235,7 +234,7 @@ func (p *prober) operation(d duty) (op workload.Op, from workload.Generator, ok 
 func DrawWrite(from workload.Generator, random *rand.Rand) (op workload.Op, ok bool) {
 	const draws = 1000 // enough for any share that made a write in the run
 	for range draws {
-		if next := from.Next(random); dutyOf(next.F, next.Value) == writes && !next.Abort {
+		if next := from.Next(random); kindOf(next.F, next.Value) == writes && !next.Abort {
 			if op, ok = next, true; op.F != history.CAS { // a node may refuse a cas without a write
 				break
 			}
@@ -250,12 +249,14 @@ func (p *prober) do(c workload.Client, node string, op workload.Op, record bool)
 	if !record {
 		rec = Unrecorded{}
 	}
-	if op.Model = p.Kind.Model; dutyOf(op.F, op.Value) == reads {
+	op.Model = p.Kind.Model
+	if kindOf(op.F, op.Value) == reads {
 		op.Size = p.ValueSize
 	}
 	began := time.Now()
-	a, err := workload.Do(rec, c, p.free, node, op, max(p.Timeout, slowProbe))
-	if p.free++; err != nil {
+	a, err := workload.Do(rec, c, p.Free, node, op, max(p.Timeout, slowProbe))
+	p.Free++
+	if err != nil {
 		p.err = err
 	}
 	return a, time.Since(began)

@@ -1,0 +1,97 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/cluster"
+	"schism/run/internal/memory"
+)
+
+var segfault = cluster.Exit{Status: "signal: segmentation fault", Signal: 11}
+
+// A crash at the first start is a finding. A node that refuses its settings leaves no verdict.
+func TestRun_CrashAtStart(t *testing.T) {
+	for _, c := range []struct {
+		exit    cluster.Exit
+		crashed bool
+	}{
+		{segfault, true},
+		{cluster.Exit{Status: "signal: aborted", Signal: 6, Words: "raft.c:12: assertion term > 0 failed"}, true},
+		{cluster.Exit{Status: "exit status 2", Words: "panic: runtime error: index out of range [3]"}, true},
+		{cluster.Exit{Status: "exit status 2", Words: "panic: removed all voters"}, true},
+		{cluster.Exit{Status: "exit status 101", Words: "thread 'main' panicked at src/log.rs:7:5: no entry"}, true},
+		{cluster.Exit{Status: "exit status 2", Words: "flag provided but not defined: -id"}, false},
+		{cluster.Exit{Status: "exit status 2", Words: "panic: address n1: missing port in address"}, false},
+		{cluster.Exit{Status: "signal: aborted", Signal: 6, Words: "what(): unrecognised option '--id'"}, false},
+		{cluster.Exit{Status: "exit status 1", Words: "no cluster to join"}, false},
+	} {
+		virtually(t, c.exit.Status+" "+c.exit.Words, func(t *testing.T) {
+			o := inMemory(t)
+			o.Start = func(_ context.Context, _ cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+				spec.Report(c.exit.Incident("n2"))
+				return nil, errors.New("n2 exited during startup")
+			}
+			outcome, err := Run(t.Context(), cutLeader(t), o)
+			if (err == nil) != c.crashed {
+				t.Fatalf("the error is %v", err)
+			}
+			if c.crashed {
+				wantCrash(t, outcome, "while the cluster started, n2 exited unexpectedly, "+c.exit.Status)
+			}
+		})
+	}
+}
+
+// The cluster starts, but never becomes ready.
+func TestRun_CrashBeforeReady(t *testing.T) {
+	virtually(t, "", func(t *testing.T) {
+		o := inMemory(t)
+		changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+			m.Exit("n2", segfault)
+			return m
+		})
+		outcome, _ := mustRun(t.Context(), t, cutLeader(t), o)
+		wantCrash(t, outcome, "while the cluster started, n2 exited unexpectedly, signal: segmentation fault")
+	})
+}
+
+// A node that joins may exit, but not crash. The history has both.
+func TestRun_ExitWhileJoining(t *testing.T) {
+	for _, exit := range []cluster.Exit{segfault, {Status: "exit status 1", Words: "no cluster to join"}} {
+		virtually(t, exit.Status, func(t *testing.T) {
+			o, began := inMemory(t), time.Now()
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+				return restarting{m, func(c *memory.Cluster, node string) {
+					if time.Since(began) < 2*time.Second {
+						c.Exit(node, exit)
+					}
+				}}
+			})
+			outcome, h := mustRun(t.Context(), t, changing(t, "{add: n4}"), o)
+			if len(h.Exits) == 0 {
+				t.Error("the history has no exit")
+			}
+			if exit == segfault {
+				wantCrash(t, outcome, "while it was being added or removed")
+				return
+			}
+			wantVerdict(t, outcome.Result, checker.Valid, "")
+			wantFirstNote(t, outcome.Result, "Exits that a fault explains: ")
+		})
+	}
+}
+
+func wantCrash(t *testing.T, outcome *Outcome, says string) {
+	t.Helper()
+	r := outcome.Result
+	if r.Verdict != checker.Invalid || len(r.Anomalies) != 1 || r.Anomalies[0].Name != checker.CrashedNode ||
+		!strings.Contains(r.Anomalies[0].Message, says) || outcome.Unwritten != nil {
+		t.Errorf("%v with %+v, want a crash %q; %v", r.Verdict, r.Anomalies, says, outcome.Unwritten)
+	}
+	again(t, outcome)
+}

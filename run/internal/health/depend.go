@@ -1,0 +1,187 @@
+package health
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/clock"
+	"schism/cluster"
+	"schism/history"
+	"schism/internal/nodeset"
+	"schism/internal/wait"
+	"schism/internal/waiting"
+)
+
+// A system that survives the loss of its leader acknowledges a write only when a majority holds it.
+// So a write that succeeds while all other nodes are paused shows each node of a bare majority.
+// That takes milliseconds if the leader is among them.
+//
+// A node is blamed only against a control: a write succeeds with another bare majority, but not
+// when the node takes a place in that one.
+
+// recordNotShown records the nodes with data that cannot be shown to hold new writes.
+func (p *prober) recordNotShown(ctx context.Context) error {
+	o := p.Observer
+	// Without a new write, the nodes only agree on old ones. A thorough run can do better.
+	if p.Troubled || p.Agreed && (p.written() || !p.thorough) {
+		return nil
+	}
+	nodes, shown := o.Layout.Holding(o.Present()), make(map[string]bool)
+	if group := p.quorumGroup(); group != nil {
+		p.showByWrites(ctx, group, shown)
+	} else if p.Agreed {
+		return nil
+	}
+	if p.written() && len(nodes) == 1 {
+		return nil
+	}
+	if p.written() {
+		leader, _ := o.CurrentLeader()
+		shown[leader] = true
+	}
+	nodes = slices.DeleteFunc(nodes, func(node string) bool { return shown[node] })
+	if len(nodes) == 0 {
+		return nil
+	}
+	_, err := p.Recorder.Record(history.Event{
+		Process: history.Observer, Kind: history.Info, F: history.NotShown, Value: history.Encode(nodes),
+	})
+	return err
+}
+
+// quorumGroup returns the nodes of which any majority must take writes, or nil if the run cannot
+// demand that. With several such groups, a write may not reach the one that is tested.
+func (p *prober) quorumGroup() []string {
+	const fewest = 3 // nodes of which one can fail
+	o, members := p.Observer, p.Observer.Members()
+	_, replaced := o.CurrentLeader()
+	whole := len(o.Present()) == len(members.Nodes) && len(members.Unsure) == 0 && !p.harmed && !p.Disturbed()
+	writable := len(p.of(writes).last) > 0 && len(p.at(writes)) == len(o.Layout.Serving(members.Nodes))
+	groups := slices.DeleteFunc(slices.Clone(o.Layout.Groups(members.Nodes)), func(g []string) bool {
+		return len(g) < fewest
+	})
+	if !p.Always || !p.MayPause || p.Failover == 0 && !replaced || !whole || !writable || len(groups) != 1 {
+		return nil
+	}
+	return groups[0]
+}
+
+// showByWrites adds the nodes of a group to shown that a write has needed. It reports a node with
+// which no write succeeds.
+func (p *prober) showByWrites(ctx context.Context, group []string, shown map[string]bool) {
+	size, leader := len(group)/2+1, p.likelyLeader(group)
+	// The first majorities all have the leader, and together all nodes. The others need a failover.
+	ring := slices.Insert(without(group, leader), size-1, leader)
+	for i := 0; i < len(ring) && (i+size <= len(ring) || len(shown) == 0); i++ {
+		majority := slices.Concat(ring, ring)[i : i+size]
+		if !p.tryMajority(ctx, group, majority, shown, p.awaitBriefly) {
+			return
+		}
+	}
+	for _, node := range group {
+		if shown[node] || len(shown) == 0 {
+			continue
+		}
+		control := without(slices.Sorted(maps.Keys(shown)), leader)
+		if shown[leader] {
+			control = slices.Insert(control, 0, leader)
+		}
+		majority := append([]string{node}, control[:size-1]...)
+		if !p.tryMajority(ctx, group, majority, shown, p.await) {
+			return
+		}
+	}
+}
+
+// waiter is the type of await.
+type waiter func(ctx context.Context, what string, began time.Time, round func() []failure) outcome
+
+// tryMajority pauses the rest of a group, and waits for a write. If one succeeds, it adds the
+// majority to shown. If the wait ends with failures, it reports them and returns false.
+func (p *prober) tryMajority(ctx context.Context, group, majority []string, shown map[string]bool, await waiter) bool {
+	needed, paused := without(majority, slices.Collect(maps.Keys(shown))...), without(group, majority...)
+	if len(needed) == 0 {
+		return true
+	}
+	nodes := p.Observer.Cluster
+	var o outcome
+	err := nodeset.Each(paused, func(node string) error { return nodes.PauseNode(ctx, node) })
+	if err == nil {
+		what := fmt.Sprintf("a write that needs %s, with %s paused", strings.Join(needed, ", "), strings.Join(paused, ", "))
+		o = await(ctx, what, clock.Now(ctx), func() []failure {
+			f := p.askInTurn(ctx, p.byRecency(writes, without(p.at(writes), paused...)), writes)
+			if f.why != "" {
+				f.why = fmt.Sprintf("with %s paused, a write needs %s, and none succeeds (%s)", strings.Join(paused, ", "),
+					strings.Join(needed, ", "), f.why)
+				return []failure{f}
+			}
+			for _, node := range majority {
+				shown[node] = true
+			}
+			p.Observer.Log.Event("%s succeeded", what)
+			return nil
+		})
+	}
+	p.resume(ctx, paused)
+	if err != nil {
+		p.Observer.Log.Printf("cannot make writes depend on each node: %v", err)
+		return false
+	}
+	if len(o.failures) > 0 {
+		o.waited = clock.Since(ctx, p.Began).Round(time.Second)
+		if len(needed) == 1 {
+			o.failures[0].node = needed[0]
+			o.failures[0].why += ", although one succeeded without it"
+		}
+		p.report(ctx, o)
+	}
+	return len(o.failures) == 0 && p.err == nil
+}
+
+// awaitBriefly is await for the time of a few failovers. That proves nothing, so it has failures
+// only after an interrupt.
+func (p *prober) awaitBriefly(ctx context.Context, what string, began time.Time, round func() []failure) outcome {
+	const pause = 100 * time.Millisecond
+	waiting.Next(ctx, what)
+	for {
+		failures := round()
+		switch {
+		case len(failures) == 0 || p.err != nil:
+			return outcome{}
+		case !wait.For(ctx, pause):
+			return outcome{failures: failures, doubt: "the run was interrupted, so it may only be slow"}
+		case clock.Since(ctx, began) > max(slowProbe, 3*p.Failover):
+			return outcome{}
+		}
+	}
+}
+
+// resume lets nodes continue, even after an interrupt.
+func (p *prober) resume(ctx context.Context, nodes []string) {
+	const limit = 30 * time.Second
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
+	defer cancel()
+	for _, node := range nodes {
+		if state, err := p.Observer.Cluster.State(ctx, node); err == nil && state != cluster.Paused {
+			continue
+		}
+		if err := p.Observer.Cluster.ResumeNode(ctx, node); err != nil {
+			p.Report(cluster.Incident{Node: node, Kind: NotReady, What: "may still be paused: " + err.Error()})
+		}
+	}
+}
+
+// likelyLeader returns the node of a group that says it leads, or else the one that wrote fastest.
+func (p *prober) likelyLeader(group []string) string {
+	leader, _ := p.Observer.CurrentLeader()
+	candidates := slices.Concat([]string{leader}, p.Fastest(), p.byRecency(writes, group))
+	return candidates[slices.IndexFunc(candidates, func(node string) bool { return slices.Contains(group, node) })]
+}
+
+func without(nodes []string, others ...string) []string {
+	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(others, node) })
+}

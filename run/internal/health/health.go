@@ -1,0 +1,142 @@
+// Package health decides whether a system is back: before a run, between its faults, and at its
+// end.
+//
+// It has three sources, from the weakest to the strongest:
+//
+//   - What the nodes say about themselves: the readiness check, and the observer's polls.
+//   - What they serve, compared with what they served before the first fault. See service.go, and
+//     probes.go for the requests that it sends itself at the end.
+//   - Whether a write succeeds that needs the node. A dead replica may still forward and redirect,
+//     so only this shows that it is back if the system does not report its position. See depend.go.
+package health
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/cluster"
+	"schism/internal/nodeset"
+	"schism/nemesis"
+	"schism/run/internal/observer"
+	"schism/systems"
+)
+
+// NotReady is the incident of a cluster that does not serve, although all faults are over. Nothing
+// is known about its data.
+const NotReady cluster.IncidentKind = "not-ready"
+
+// Monitor knows the health of the cluster of one run.
+type Monitor struct {
+	Observer         *observer.Observer
+	Readers, Writers []string      // the nodes at which clients may read, and write
+	Slowest          time.Duration // of the system's start and of its time-outs
+
+	Crashed   func(node string) bool // it has exited by itself at some time
+	Disturbed func() bool            // something has happened to the cluster that no fault ordered
+	Share     func() float64         // of a processor that a busy process gets now; 1 on an idle machine
+
+	Service
+}
+
+// Serve lets the faults of an Env wait for the system.
+func (m *Monitor) Serve(e *nemesis.Env) {
+	e.Health, e.Ready, e.Recovered = m, m.awaitNode, m.recovered
+	e.Written, e.Stalled = m.written, m.stalled
+}
+
+// Patience is the time after which a correct system is back. It is twice the longest fault or more,
+// because a back-off may last as long again.
+func (m *Monitor) Patience() time.Duration { return 2 * max(m.Slowest, m.longest) }
+
+// AwaitReady waits until every node follows the leader. Nodes that are not polled must pass the
+// readiness check. The returned state is a description for the log.
+func (m *Monitor) AwaitReady(ctx context.Context) (state string, err error) {
+	o := m.Observer
+	if o.System == nil {
+		return "every node is ready", m.allReady(ctx, o.Present())
+	}
+	leader, err := o.Leader(ctx)
+	if err == nil {
+		_, err = o.CaughtUp(ctx)
+	}
+	if err == nil {
+		err = m.allReady(ctx, slices.DeleteFunc(o.Present(), o.Polls))
+	}
+	if regional, ok := o.System.(systems.Regional); ok && regional.HasRegion() && err == nil {
+		_, err = o.RegionLeader(ctx)
+	}
+	return leader + " is the leader", err
+}
+
+// allReady waits until each of these nodes passes the readiness check. The error names those that
+// do not.
+func (m *Monitor) allReady(ctx context.Context, nodes []string) error {
+	return nodeset.Each(nodes, func(node string) error {
+		up, cancel := m.Observer.WhileUp(ctx, func() []string { return []string{node} })
+		defer cancel()
+		err := m.awaitNode(up, node)
+		if errors.Is(context.Cause(up), observer.ErrGone) {
+			return observer.ErrGone
+		}
+		return err
+	})
+}
+
+// awaitNode waits until a node passes the readiness check.
+func (m *Monitor) awaitNode(ctx context.Context, node string) error {
+	return m.Observer.Program.AwaitReady(ctx, m.Observer.Cluster, node, nil)
+}
+
+// Back waits until a restarted node answers, leads or follows the leader, and has applied what the
+// leader had committed when the wait began. A node that is not polled must pass the readiness
+// check.
+func (m *Monitor) Back(ctx context.Context, node string) error {
+	if !m.Observer.Polls(node) {
+		return m.awaitNode(ctx, node)
+	}
+	return m.Observer.AwaitApplied(ctx, node)
+}
+
+// recovered says which member does not yet follow the leader, or does not serve as it did before
+// the first fault. The error names one that has exited, for which it is no use to wait.
+func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
+	members := m.Observer.Present()
+	gone := func(node string) bool { return m.Crashed(node) && m.Observer.Exited(ctx, node) }
+	if i := slices.IndexFunc(members, gone); i >= 0 {
+		return "", fmt.Errorf("%s has exited", members[i])
+	}
+	late := m.notFollowing(ctx) // the second reason: it also complains if the time ends between two polls
+	return cmp.Or(m.notResumed(m.at(reads), m.at(writes)), late), nil
+}
+
+// notFollowing is Back for all members that are polled, if they have one leader. It says what is
+// missing, or returns "".
+func (m *Monitor) notFollowing(ctx context.Context) string {
+	o := m.Observer
+	nodes := slices.DeleteFunc(o.Present(), func(node string) bool { return !o.Polls(node) })
+	if len(nodes) == 0 || len(o.Layout.DataAt) > 1 {
+		return ""
+	}
+	if err := o.AwaitApplied(ctx, nodes...); err != nil {
+		return err.Error()
+	}
+	for _, node := range nodes {
+		if why := o.Astray(node); why != "" {
+			return node + ": " + why
+		}
+	}
+	return ""
+}
+
+// at returns the members at which clients may ask for a kind of operation.
+func (m *Monitor) at(k kind) []string {
+	return slices.DeleteFunc(m.Observer.Present(), func(n string) bool { return !slices.Contains(m.places(k), n) })
+}
+
+func (m *Monitor) places(k kind) []string {
+	return map[kind][]string{reads: m.Readers, writes: m.Writers}[k]
+}

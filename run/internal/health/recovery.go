@@ -1,0 +1,206 @@
+package health
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/clock"
+	"schism/cluster"
+	"schism/history"
+	"schism/internal/wait"
+	"schism/internal/waiting"
+	"schism/workload"
+)
+
+// End has what a Monitor needs to find a node, or a whole cluster, that runs but never serves
+// again. No history shows "never", so the system must have had every chance:
+//
+//   - It has had the time of Patience. Time counts only as far as the machine could give it.
+//   - It did the same before the faults, with the same client.
+//   - Nothing else has happened to the cluster.
+type End struct {
+	Reads
+	// A Monitor always waits for restarted nodes that have served none of the last reads. Always and
+	// IfUnknown say when it waits for all nodes, and for writes: in each run, or in one whose last
+	// reads have failed.
+	Always, IfUnknown bool
+	// MayPause lets it pause nodes, so that writes depend on the others.
+	MayPause bool
+	Failover time.Duration // how long the system needs to replace its leader; 0: unknown
+
+	Kind      workload.Kind
+	Generator workload.Generator
+	Keys      []string           // that clients have used
+	Unused    workload.Generator // of keys that no client has used
+	Dial      func(node string) workload.Client
+	Timeout   time.Duration // of one operation
+	ValueSize int
+
+	Recorder  workload.Recorder
+	Report    func(cluster.Incident)
+	Restarted func(node string) bool
+	LastWords func(node string) string // of its log
+}
+
+// Reads is what the last reads of a run have shown about the nodes.
+type Reads struct {
+	Began  time.Time       // on the clock of the run
+	Free   history.Process // the first number that no read has used
+	Served map[string]bool // the nodes that have answered a read
+	// Agreed is true if the system itself has confirmed that all nodes hold the same writes.
+	Agreed bool
+	// Troubled is true if the cluster did not recover in time for the last reads. Of the nodes, Behind
+	// are those that had not caught up with its leader.
+	Troubled bool
+	Behind   []string
+}
+
+const (
+	recoveryPoll = 2 * time.Second
+	// LeastShare is the share of a processor below which the wait would take too long.
+	LeastShare = 0.25
+	// promptShare is what counts at least while the nodes answer at once. However long the queue of
+	// the machine is, they get their turns.
+	promptShare = 0.5
+)
+
+// AwaitRecovery follows the last reads. It waits until the system serves again, reports what does
+// not come back, and records which nodes were not shown to hold new writes. An error comes from
+// writing the history.
+func (m *Monitor) AwaitRecovery(ctx context.Context, end End) error {
+	if ctx.Err() != nil || m.Disturbed() && !end.Always {
+		return nil
+	}
+	p := &prober{Monitor: m, End: end, random: workload.Random(0)}
+	p.thorough = end.Always || end.IfUnknown && end.Troubled && !m.harmed
+	suspects := p.suspects()
+	o := p.await(ctx, "the system to serve again", end.Began, func() (failures []failure) {
+		failures = p.round(ctx, suspects)
+		suspects = suspects[:0]
+		for _, f := range failures {
+			suspects = append(suspects, f.node)
+		}
+		return failures
+	})
+	if len(o.failures) > 0 {
+		p.report(ctx, o)
+		return p.err
+	}
+	return errors.Join(p.recordNotShown(ctx), p.err)
+}
+
+// outcome is the end of a wait.
+type outcome struct {
+	failures []failure
+	waited   time.Duration
+	doubt    string // why the wait proves nothing
+}
+
+// await repeats a round of requests until it has no failures, or the system has had its time since
+// began.
+func (p *prober) await(ctx context.Context, what string, began time.Time, round func() []failure) outcome {
+	limit := p.Patience()
+	waiting.Next(ctx, fmt.Sprintf("%s, for %v, or longer on a busy machine", what, limit.Round(time.Second)))
+	defer func() { p.last = false }()
+	var waited, had time.Duration // had is the part of the wait that counts
+	var failures []failure
+	for {
+		now := clock.Since(ctx, began)
+		p.prompt, p.late, p.answers = 0, 0, 0
+		if next := round(); ctx.Err() == nil {
+			failures = next
+		} else if failures == nil {
+			for _, f := range next {
+				f.why = "no attempt has succeeded yet" // its error may be the interrupt
+				failures = append(failures, f)
+			}
+		}
+		if p.err != nil || len(failures) == 0 {
+			return outcome{}
+		}
+		share := p.Share()
+		if p.prompt > 0 && p.late == 0 {
+			share = max(share, promptShare)
+		}
+		had, waited = had+time.Duration(float64(now-waited)*share), now
+		waiting.Seen(ctx, fmt.Sprintf("%v or more are left; %s", max(0, limit-had).Round(time.Second),
+			strings.TrimPrefix(failures[0].node+": "+failures[0].why, ": ")))
+		var doubt string
+		switch {
+		case p.Disturbed():
+			doubt = "the run was disturbed"
+		case ctx.Err() != nil:
+			doubt = "the run was interrupted, so it may only be slow"
+		case p.last:
+		case had >= limit:
+			p.last = true
+			continue
+		case waited >= limit && had.Seconds() < LeastShare*waited.Seconds():
+			doubt = "the machine is very busy, so it may only be slow"
+		default:
+			wait.For(ctx, recoveryPoll)
+			continue
+		}
+		return outcome{failures, waited.Round(time.Second), doubt}
+	}
+}
+
+// NoService is a part of each report of a node or a cluster that has not come back.
+const NoService = "still does not serve"
+
+// report reports what does not serve. With a doubt, that only makes the run unknown.
+func (p *prober) report(ctx context.Context, o outcome) {
+	whole := slices.ContainsFunc(o.failures, func(f failure) bool { return f.node == wholeCluster })
+	for _, f := range o.failures {
+		i := cluster.Incident{Node: f.node, Kind: history.NotRecovered,
+			What: fmt.Sprintf("%s %v after the last fault: %s", NoService, o.waited, f.why)}
+		restart := f.dead && p.unheard(f.node)
+		switch {
+		case f.node == wholeCluster:
+			i.What = "the cluster " + i.What
+		case whole && !restart:
+			continue // it needs the others
+		default:
+			i.LastLine = p.LastWords(f.node)
+		}
+		why := cmp.Or(o.doubt, f.doubt)
+		if why == "" {
+			why = p.otherCause(ctx, f, restart)
+		}
+		if why != "" {
+			i.Kind, i.What = NotReady, i.What+"; "+why
+		}
+		p.Report(i)
+	}
+}
+
+// otherCause returns why a failure may not be that of the system, or "". restart says that the
+// node's restart is to be blamed.
+func (p *prober) otherCause(ctx context.Context, f failure, restart bool) string {
+	reached := p.answers > 0
+	for _, node := range p.Observer.Present() {
+		if f.node == node || !restart { // the system may wait for any node
+			if state, err := p.Observer.Cluster.State(ctx, node); err != nil || state != cluster.Running {
+				return "the runtime does not confirm that " + node + " runs"
+			}
+		}
+		if restart && !p.Restarted(node) {
+			if control := p.ofNode(ctx, node, true); control.dead && (!f.unready || control.unready) {
+				return node + " fails too, although it was not restarted"
+			}
+		}
+		reached = reached || restart || p.ready(ctx, node) == nil
+	}
+	switch {
+	case ctx.Err() != nil:
+		return "the run was interrupted"
+	case !reached:
+		return "no node answers at all, so schism may have lost its way to them"
+	}
+	return ""
+}
