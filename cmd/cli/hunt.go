@@ -113,6 +113,9 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	fmt.Fprint(cmd.OutOrStdout(), huntSummary(state, f.options.Dir))
+	if doubt := state.Doubt(); doubt != "" && err == nil {
+		fmt.Fprintln(cmd.ErrOrStderr(), history.Plain(doubt))
+	}
 	switch {
 	case err != nil:
 		return err
@@ -120,10 +123,7 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("interrupted; `schism hunt --resume %s` goes on", f.options.Dir)
 	case len(state.Findings) > 0:
 		return exitWith(checker.ExitNotAsExpected)
-	case state.Doubt() != "":
-		fmt.Fprintln(cmd.ErrOrStderr(), state.Doubt())
-	}
-	if state.Bypassed != "" || state.Verdicts[checker.Valid.String()] == 0 {
+	case state.TestedLittle():
 		return exitWith(checker.ExitUndecided)
 	}
 	return nil

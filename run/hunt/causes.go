@@ -52,7 +52,7 @@ func (h *hunt) judged(n, earlier int, r *checker.Result) {
 		seen = h.sight(n, earlier, r)
 	}
 	h.update(func() {
-		verdict := "without a verdict"
+		verdict := noVerdict
 		if r != nil {
 			verdict = r.Verdict.String()
 			h.noteBypass(n, r)
@@ -68,6 +68,9 @@ func (h *hunt) judged(n, earlier int, r *checker.Result) {
 			h.o.Say("run %d is undecided: %s", n, whyUnknown(r))
 		case r.Verdict == checker.Vacuous:
 			h.state.Vacuous = fmt.Sprintf("run %d, %s", n, whyVacuous(r))
+			if outage := noteOf(r, checker.NoteOutage); outage != "" {
+				h.state.Vacuous = fmt.Sprintf("run %d, %s Then: %s", n, outage, whyVacuous(r))
+			}
 			h.o.Say("vacuous: %s", h.state.Vacuous)
 		case r.Verdict == checker.Invalid:
 			verdict = ignored

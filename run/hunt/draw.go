@@ -109,6 +109,7 @@ func (d *draft) settle(n int, ofGroup *rand.Rand) (err error) {
 	if d.lessons.leader.Leads {
 		d.guess()
 	}
+	d.expectFailover()
 	return nil
 }
 
@@ -193,17 +194,14 @@ func (d *draft) withFaults(n int, kinds []nemesis.Kind) (one *scenario.Scenario,
 // that it has not.
 func (d *draft) with(schedule string) (*scenario.Scenario, error) {
 	settings := append(slices.Clip(d.settings), "nemesis="+schedule)
-	const recovery = "recovery"
-	excused := slices.ContainsFunc(nemesis.KindNames(), func(kind string) bool {
-		return excuses(kind) && strings.Contains(schedule, "{"+kind+":")
-	})
-	if !excused && d.writesEverywhere() && !d.varies("checks") && !slices.Contains(d.calm.Checks, recovery) {
-		settings = append(settings, fmt.Sprintf("checks=[%s, %s]", strings.Join(d.calm.Checks, ", "), recovery))
+	checks := union(slices.Clone(d.calm.Checks), []string{"liveness", "recovery"})
+	if d.writesEverywhere() && !d.varies("checks") && len(checks) > len(d.calm.Checks) {
+		settings = append(settings, "checks=["+strings.Join(checks, ", ")+"]")
 	}
 	return d.parse(d.combination, settings...)
 }
 
-// excuses reports whether a correct system may need an operator after a kind of fault.
+// excuses reports whether a correct node may exit during a kind of fault.
 func excuses(kind string) bool {
 	return slices.Contains([]string{"full-disk", "broken-disk", "wall-clock"}, kind)
 }

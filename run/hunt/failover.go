@@ -64,6 +64,15 @@ func (d draft) withFailovers(kinds []nemesis.Kind) *scenario.Scenario {
 	return one
 }
 
+// expectFailover lets the run demand writes of any healthy majority, if the system replaces its
+// leader. The nodes of that majority may have to start first.
+func (d *draft) expectFailover() {
+	failover := cmp.Or(d.lessons.leader.Failover, 2*d.calm.ElectionTimeout())
+	if failover > 0 && d.calm.Timeouts.Failover == 0 && len(d.calm.Nodes()) >= fewestNodes {
+		d.try(fmt.Sprintf("timeouts.failover=%v", max(failover, d.lessons.start/2).Round(10*time.Millisecond)))
+	}
+}
+
 // guess lets the run guess the leader, if the system does not say who that is.
 func (d *draft) guess() {
 	if !d.leads {

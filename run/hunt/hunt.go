@@ -256,6 +256,7 @@ func (h *hunt) search(ctx context.Context, n int, s *scenario.Scenario, on *reus
 	}
 	failures := 0
 	h.locked(func() {
+		h.state.noteWaste(n, s, r, err)
 		if err != nil {
 			failures = h.failures + 1
 		} else {

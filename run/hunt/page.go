@@ -182,13 +182,14 @@ func showRuns(runs []int) string {
 // Doubt says why a hunt does not show that the system is sound, even without a finding. It is empty
 // if there is no such reason.
 func (s *State) Doubt() string {
-	switch {
+	switch wasted, all := s.wastedRuns(); {
 	case s.Bypassed != "":
 		return fmt.Sprintf("Faults of links miss these nodes (%s). So the hunt does not test partitions or slow links: "+
 			"use --set cluster.network=namespaces if the nodes have proxies, else --runtime docker.", s.Bypassed)
+	case 3*wasted > all:
+		return strings.TrimSpace(s.undecided() + " " + s.whyWasted())
 	case len(s.Undecided) > 0:
-		return fmt.Sprintf("The hunt could not decide %s. Such a run may hide a bug: read its log, and those of its nodes.",
-			showRuns(s.Undecided))
+		return s.undecided()
 	case len(s.Findings) == 0 && s.Verdicts[checker.Valid.String()] == 0:
 		return "No run was valid, so the hunt proves nothing. " + s.whyNoneValid()
 	case len(s.Learned.seldomUsed()) > 0:
@@ -196,6 +197,14 @@ func (s *State) Doubt() string {
 			checker.ShowList(s.Learned.seldomUsed()), s.Vacuous)
 	}
 	return ""
+}
+
+func (s *State) undecided() string {
+	if len(s.Undecided) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The hunt could not decide %s. Such a run may hide a bug: read its log, and those of its nodes.",
+		showRuns(s.Undecided))
 }
 
 func (s *State) whyNoneValid() string {

@@ -1,9 +1,8 @@
 package hunt
 
-import "fmt"
-
 // A follower that is stuck looks healthy from outside: it names the leader, and forwards or refuses
-// requests as the others do. It shows only when a write needs it.
+// requests as the others do. It shows only when a write needs it. The check recovery makes sure of
+// that at the end of a run, but a later fault may repair the follower before then.
 
 // otherFollower cuts off the follower that is not the victim, in a cluster of three.
 var otherFollower = form("partition", "[[$nodes, rest], one-follower]")
@@ -27,13 +26,11 @@ func (e *episode) rely() []string {
 	return []string{during(e.fault(otherFollower, same), written...), e.recovery(unnoticed)}
 }
 
-// demandWrite returns the step that waits for a write while a minority is away, and sets the limit
-// that makes it an anomaly if none succeeds. Only a system that elects leaders owes that write.
+// demandWrite returns the step that waits for a write while a minority is away. It is an anomaly if
+// none succeeds. Only a system with a failover owes that write.
 func (w *writer) demandWrite() []string {
-	if len(w.calm.Limits.Service) == 0 && w.registers() && w.writesEverywhere() {
-		limit := 2 * w.calm.Slowest()
-		w.try(fmt.Sprintf("limits.service=[{f: write, unavailable: %v}]", limit))
-		w.demand = []string{fmt.Sprintf("{until: written, within: %v}", limit+limit/10+w.calm.Workload.Timeout)}
+	if w.calm.Timeouts.Failover == 0 || !w.registers() {
+		return nil
 	}
-	return w.demand
+	return w.untilWritten()
 }

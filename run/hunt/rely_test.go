@@ -15,16 +15,18 @@ func TestRely(t *testing.T) {
 	for _, c := range []struct {
 		defect   string
 		failover time.Duration
+		slowest  string
 		want     checker.Verdict
 	}{
-		{"deposed-astray", time.Second, checker.Invalid},
-		{"deposed-late", time.Second, checker.Valid},
-		{"deposed-astray", 0, checker.Valid},
+		{"deposed-astray", time.Second, "1s", checker.Invalid},
+		{"deposed-late", time.Second, "100s", checker.Valid},
+		{"deposed-astray", 0, "1s", checker.Valid},
 	} {
 		d := &draft{random: rand.New(rand.NewPCG(1, 1)), space: surveyed(t, `
 name: store
 cluster: {system: plain-memory, nodes: 3, options: {defects: [leader-only, `+c.defect+`]}}
 workload: {mix: {read: 1, write: 1}, name: register, clients: 3, rate: 10/s, timeout: 1s, watchers: false}
+timeouts: {slowest: `+c.slowest+`}
 `)}
 		d.lessons.leader = leadership{Leads: true, Failover: c.failover}
 		if err := d.settle(1, d.random); err != nil {

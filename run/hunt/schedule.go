@@ -35,7 +35,6 @@ type writer struct {
 	episodes int           // so far
 	length   time.Duration // of the sequence so far
 	again    bool          // all episodes are the same
-	demand   []string      // see demandWrite
 	round    int           // how often the hunt has been through all themes
 }
 
@@ -43,7 +42,7 @@ func (d *draft) writer(kinds []nemesis.Kind) *writer {
 	w := &writer{draft: d, random: d.random, kinds: kinds, all: kinds, drift: drift(d.calm)}
 	w.beat = pick(w.random, []time.Duration{300 * time.Millisecond, time.Second, 2 * time.Second})
 	// Time-outs have a random part, and the election takes time too.
-	measured := (d.lessons.leader.Failover * 3 / 4).Round(10 * time.Millisecond)
+	measured := (cmp.Or(d.lessons.leader.Failover, d.calm.Timeouts.Failover) * 3 / 4).Round(10 * time.Millisecond)
 	if election := cmp.Or(d.calm.ElectionTimeout(), measured); election > 0 {
 		w.election = max(min(election, 5*time.Second), d.calm.Timeouts.Election, 150*time.Millisecond)
 	}
@@ -72,8 +71,8 @@ func (d *draft) schedule(kinds []nemesis.Kind) string {
 	return "[" + w.sequence() + "]"
 }
 
-// swarm leaves some kinds out, because faults hide the effects of others. Faults after which a
-// system need not recover hide most. So only every third run has them, but then more often.
+// swarm leaves some kinds out, because faults hide the effects of others. Faults during which a
+// node may exit hide most. So only every third run has them, but then more often.
 func (w *writer) swarm() {
 	var usual, excusing []nemesis.Kind
 	for _, k := range w.all {
@@ -191,9 +190,10 @@ func (w *writer) untilRecovered() []string {
 	return []string{fmt.Sprintf("{until: recovered, within: %v}", within+w.calm.Workload.Timeout)}
 }
 
-// patience is how long a step waits for the system.
+// patience is how long a step waits for the system. It outlasts the longest outage that is allowed.
 func (w *writer) patience() time.Duration {
-	return max(30*time.Second, 10*w.beat, 2*w.lessons.start, w.calm.Timeouts.Slowest).Round(time.Second)
+	outage := w.calm.LivenessLimits().Outage * 5 / 4
+	return max(30*time.Second, 10*w.beat, 2*w.lessons.start, w.calm.Timeouts.Slowest, outage).Round(time.Second)
 }
 
 // inOrder writes a sequence. It begins when the system has served a write: that shows what it owes

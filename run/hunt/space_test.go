@@ -261,7 +261,7 @@ vary:
 	}
 }
 
-// Most runs must be able to blame a system that does not recover.
+// Most runs must be able to blame a node that exits.
 func TestDraw_FewExcuses(t *testing.T) {
 	s, excused := surveyed(t, store), 0
 	for n := range 100 {
@@ -274,7 +274,7 @@ func TestDraw_FewExcuses(t *testing.T) {
 		}
 	}
 	if excused == 0 || excused > 33 {
-		t.Errorf("%d of 100 runs have a fault after which a system need not recover", excused)
+		t.Errorf("%d of 100 runs have a fault during which a node may exit", excused)
 	}
 }
 

@@ -37,6 +37,8 @@ type State struct {
 	Bypassed string `json:"bypassed,omitempty"`
 	// Vacuous is the last vacuous run, with its reason.
 	Vacuous string `json:"vacuous,omitempty"`
+	// Wasted counts the runs that proved nothing, by their causes.
+	Wasted map[string]waste `json:"wasted,omitempty"`
 	// Cut is the last run that the end of the hunt has cut short; 0: there is none.
 	Cut int `json:"cut,omitempty"`
 	// Seen has what each run found, by its number. Learned has what the runs showed about the system.

@@ -214,7 +214,7 @@ func TestDraw_TornWrites(t *testing.T) {
 	}
 }
 
-// Each round of themes has both errors of disks, and a correct system may stay down after them.
+// Each round of themes has both errors of disks, and a system must recover from them.
 func TestDraw_DiskErrors(t *testing.T) {
 	s := surveyed(t, store)
 	if len(s.ofDisks) == 0 {
@@ -224,7 +224,7 @@ func TestDraw_DiskErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !subset([]string{"broken-disk", "full-disk"}, faults(one)) || slices.Contains(one.Checks, "recovery") {
+	if !subset([]string{"broken-disk", "full-disk"}, faults(one)) || !slices.Contains(one.Checks, "recovery") {
 		t.Errorf("it has the faults %v and the checks %v", faults(one), one.Checks)
 	}
 }

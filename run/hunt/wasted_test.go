@@ -1,0 +1,65 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"schism/checker"
+	"schism/scenario"
+)
+
+// The first runs of a hunt prove nothing, for three causes. It keeps one of each, and has tested
+// little as long as they are more than a third.
+func TestHunt_TestedLittle(t *testing.T) {
+	const wasted = 8
+	outage := &checker.Result{Verdict: checker.Vacuous, Worth: []checker.Worth{{What: "until: written had its effect"}},
+		Notes: []checker.Note{{Kind: checker.NoteOutage, Text: "Outage: no write succeeded for 30 s."}}}
+	starved := &checker.Result{Verdict: checker.Vacuous, Stats: checker.Stats{OK: 1},
+		Worth: []checker.Worth{{What: "at least one cas succeeded"}}}
+	in := fixed(t)
+	for runs, little := range map[int]bool{3*wasted - 1: true, 3 * wasted: false} {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		h := &hunt{space: in, o: options(t, 1)}
+		h.play = func(_ context.Context, _ *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+			n, _ := strconv.Atoi(filepath.Base(dir))
+			switch err := os.MkdirAll(dir, 0o755); {
+			case n == 1 || err != nil:
+				return nil, errors.Join(errors.New("n2 is not ready"), err)
+			case n == 2:
+				return starved, nil
+			case n <= wasted:
+				return outage, nil
+			case n > runs:
+				stop()
+			}
+			return &checker.Result{Verdict: checker.Valid}, nil
+		}
+		if err := h.run(ctx, &State{For: 1 << 50, Seed: 1}); err != nil {
+			t.Fatal(err)
+		}
+		state, err := LoadState(h.o.Dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if state.TestedLittle() != little {
+			t.Errorf("after %s, tested little: %t", state.Counts(), !little)
+		}
+		for _, says := range []string{"8 of 23 runs proved nothing", "in 6 runs: the system stopped serving",
+			"In runs/8: Outage: no write", "What to change: If it should have served, set timeouts.failover"} {
+			if strings.Contains(state.Doubt(), says) != little {
+				t.Errorf("%q in the doubt: %t\n%s", says, !little, state.Doubt())
+			}
+		}
+		for n, kept := range map[int]bool{1: true, 2: true, 3: false, wasted: true} {
+			if exists(h.runDir(n)) != kept {
+				t.Errorf("run %d is kept: %t", n, !kept)
+			}
+		}
+	}
+}
