@@ -6,15 +6,29 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"schism/checker"
 	"schism/checker/checkertest"
 	"schism/history"
+	"schism/internal/models/unique"
 )
 
 // bruteRegisters tries every order of the versions, and checks Terry's four definitions literally.
+// A cas that failed without saying what it found is tried with every other value.
 func bruteRegisters(h *history.History) bool {
+	for i := range h.Operations {
+		expected, missed := unique.Missed(&h.Operations[i])
+		if !missed {
+			continue
+		}
+		return slices.ContainsFunc([]string{"null", "1", "2", "3", "4", "5", "6"}, func(found string) bool {
+			tried := &history.History{Operations: slices.Clone(h.Operations)}
+			tried.Operations[i].Rare = &history.Rare{Found: history.Value(found)}
+			return found != string(expected) && bruteRegisters(tried)
+		})
+	}
 	var versions []string
 	for i := range h.Operations {
 		o := &h.Operations[i]
@@ -164,7 +178,8 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		for _, a := range check.Anomalies {
 			got[a.Name] = true
 			names[a.Name]++
-			if !checkertest.Closely(int(seed)) {
+			// Proves knows no sentence about a cas without its value. TestProofs checks these proofs.
+			if !checkertest.Closely(int(seed)) || strings.HasPrefix(a.Proof, "A cas that does not find") {
 				continue
 			}
 			breaks := func(h *history.History) bool { return lists && bruteLists(h)[a.Name] || !lists && !bruteRegisters(h) }

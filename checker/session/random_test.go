@@ -40,6 +40,9 @@ func randomHistory(r *rand.Rand, lists bool) *history.History {
 			if r.IntN(2) == 0 {
 				o.Outcome, o.Error = history.Fail, history.Mismatch
 				o.Rare = &history.Rare{Found: history.Value(randomSight(r, values, false))}
+				if r.IntN(2) == 0 {
+					o.Rare = nil
+				}
 			}
 		default:
 			o.F, o.Input = history.Write, history.Value(fresh)

@@ -25,6 +25,12 @@ type place struct {
 	left    *history.Operation // a cas that has not found it since then, and so has seen a newer one
 }
 
+// miss is a place that its session has left, with the latest version at that time.
+type miss struct {
+	place
+	latest int32
+}
+
 // register is the state of the check of one key. Version 0 is the initial value.
 type register struct {
 	key      *checker.Key
@@ -32,6 +38,7 @@ type register struct {
 	latest   int32            // the writes of the versions up to this one have begun
 	order    order
 	at       map[history.Process]place
+	misses   []miss
 	found    []*finding
 	problem  string
 }
@@ -75,6 +82,9 @@ func registers(ctx context.Context, k *checker.Key) ([]*finding, string) {
 		} else {
 			r.answer(m.op)
 		}
+	}
+	for _, m := range r.misses {
+		r.checkMiss(m)
 	}
 	return r.found, ""
 }
@@ -136,7 +146,7 @@ func (r *register) answer(o *history.Operation) {
 		r.see(o, value)
 	}
 	if expected, missed := unique.Missed(o); missed {
-		r.miss(o, expected)
+		r.noteMiss(o, expected)
 	}
 	if to, writes, _ := checker.Written(o); writes && o.F == history.CAS && o.Outcome == history.OK {
 		r.at[o.Process] = place{version: r.versions[history.Text(to)], op: o, own: true}
@@ -173,27 +183,45 @@ func (r *register) see(o *history.Operation, value history.Value) {
 	r.at[o.Process] = place{version: v, op: o}
 }
 
-// miss notes a cas that did not find the newest version of its session. It has seen a newer one,
-// but which one is unknown. So this only checks that there can be one.
-func (r *register) miss(o *history.Operation, expected history.Value) {
+// noteMiss notes a cas that did not find the newest version of its session.
+func (r *register) noteMiss(o *history.Operation, expected history.Value) {
 	last := r.at[o.Process]
-	v, known := r.versions[history.Text(expected)]
-	if !known || v != last.version || last.left != nil {
-		return
+	if v, known := r.versions[history.Text(expected)]; known && v == last.version && last.left == nil {
+		last.left = o
+		r.at[o.Process], r.misses = last, append(r.misses, miss{last, r.latest})
 	}
+}
+
+// checkMiss requires a version that the cas can have seen: its write had begun, and no statement
+// makes it older. If there is only one, the cas states that it is newer. Choices among several
+// versions are not tried together.
+func (r *register) checkMiss(m miss) {
 	const most = 64 // of the latest versions are tried
-	for w := r.latest; w > 0; w-- {
-		if w == r.latest-most || w != v && !r.order.isOlder(w, v) {
-			last.left = o
-			r.at[o.Process] = last
+	var newer []int32
+	for w := m.latest; w > 0; w-- {
+		if w != m.version && !r.order.isOlder(w, m.version) {
+			newer = append(newer, w)
+		}
+		if len(newer) > 1 || w == m.latest-most {
 			return
 		}
 	}
-	f := &finding{name: checker.MonotonicReads, focus: o, before: last.op, missed: true, known: checker.ShowValue(expected)}
-	if last.own {
+	if newer != nil {
+		r.order.add(m.version, newer[0], &witness{m.op, m.left, true})
+		return
+	}
+	expected, _ := unique.Missed(m.left)
+	f := &finding{name: checker.MonotonicReads, focus: m.left, before: m.op, missed: true,
+		known: checker.ShowValue(expected)}
+	if m.own {
 		f.name = checker.ReadYourWrites
-	} else if last.op == nil {
+	} else if m.op == nil {
 		f.name = checker.DirtyRead
+	}
+	for w := m.latest; w > 0; w-- {
+		for _, e := range r.order.path(w, m.version) {
+			f.proof = append(f.proof, e.by.before, e.by.after)
+		}
 	}
 	r.found = append(r.found, f)
 }
