@@ -51,7 +51,9 @@ func TestFile_Kafka(t *testing.T) {
 	aborted := "3 invoke txn [[:send :b 8]]\n3 fail txn [[:send :b 8]]\n"
 	first, other := poll(1, "{:a [[0 1]] :b [[0 1]]}"), poll(2, "{:a [[2 2]]}")
 	all, tail := poll(4, "{:a [[0 1] [2 2] [5 3]] :b [[0 1]]}"), poll(1, "{:a [[5 3]]}")
-	seek, failed := again("assign", "[:a :b] :seek-to-beginning? true"), "1 invoke poll [[:poll]]\n1 fail poll [[:poll]]\n"
+	open := "3 invoke txn [[:send :c 7] [:send :c 8]]\n"
+	seek := again("assign", "[:a :b] :seek-to-beginning? true")
+	failed := "1 invoke poll [[:poll]]\n1 fail poll [[:poll]]\n"
 	for name, c := range map[string][2]string{
 		"gaps in the numbers":    {first + poll(1, "{}") + poll(1, "") + poll(1, "{:a [[2 2] [5 3]]}"), "valid"},
 		"the end is unseen":      {first, "unknown"},
@@ -71,7 +73,7 @@ func TestFile_Kafka(t *testing.T) {
 		"passed by all":          {first + poll(2, "{:a [[5 3]]}"), "lost-write"},
 		"two values":             {first + poll(2, "{:b [[0 7]]}"), "offset-conflict"},
 		"aborted":                {aborted + poll(1, "{:b [[0 1] [1 8]]}"), "dirty-read"},
-		"never answered":         {all + "3 invoke txn [[:send :c 7] [:send :c 8]]\n" + poll(1, "{:c [[0 7] [1 8]]}"), "valid"},
+		"never answered":         {all + open + poll(1, "{:c [[0 7] [1 8]]}"), "valid"},
 		"an operation of others": {"1 invoke read nil\n", `line 3: the model log has no operation "read"`},
 	} {
 		if got := outcome(judgeText(t, edn(sent+c[0]), Options{Model: "log"})); got != c[1] &&
@@ -84,7 +86,7 @@ func TestFile_Kafka(t *testing.T) {
 		text := strings.ReplaceAll(edn(sent+first+again("assign", "[1 2] :seek-to-beginning? true")), "}\n", " :time 0}\n") +
 			strings.ReplaceAll(edn(poll(1, "")), "}\n", fmt.Sprintf(" :time %d000000000}\n", seconds))
 		r, err := judgeText(t, text, Options{Model: "log"})
-		if got := outcome(r, err); got != want || !strings.Contains(HowRead(r), "2 acknowledged records") {
+		if got := outcome(r, err); got != want || !strings.Contains(HowRead(r), "2 of the acknowledged records") {
 			t.Errorf("last polls for %d s: %s, want %s", seconds, got, want)
 		}
 	}
@@ -178,7 +180,7 @@ func TestFile_Mismatch(t *testing.T) {
 		miss + "; 1 write 2 ok; 1 read 2 ok":                        "read-your-writes",
 		"0 write 2 ok; " + miss + "; 1 read 1 ok":                   "read-your-writes",
 		"1 write 1 ok; 0 read 1 ok; 0 cas [1,3] fail":               "monotonic-reads",
-		"0 cas [null,3] fail; 0 read null ok":                       "dirty-read",
+		"0 cas [null,3] fail; 1 read null ok":                       "dirty-read",
 		"1 write 2 info; " + miss + "; 0 read 1 ok":                 "monotonic-reads",
 		"1 write 2 info; " + miss + "; 0 read 2 ok":                 "valid",
 		"1 write 1 ok; 0 cas [1,3] fail; 0 read 1 ok":               "valid",

@@ -12,14 +12,13 @@ import (
 	"schism/checker"
 	"schism/checker/checkertest"
 	"schism/history"
-	"schism/internal/models/unique"
 )
 
 // bruteRegisters tries every order of the versions, and checks Terry's four definitions literally.
 // A cas that failed without saying what it found is tried with every other value.
 func bruteRegisters(h *history.History) bool {
 	for i := range h.Operations {
-		expected, missed := unique.Missed(&h.Operations[i])
+		expected, missed := checker.Missed(&h.Operations[i])
 		if !missed {
 			continue
 		}

@@ -7,7 +7,6 @@ import (
 
 	"schism/checker"
 	"schism/history"
-	"schism/internal/models/unique"
 )
 
 // witness is the reason why one version is older than another: two operations of one session, in
@@ -103,7 +102,7 @@ func (r *register) assignVersions() {
 		}
 		text := history.Text(v)
 		if _, twice := r.versions[text]; twice {
-			r.problem = unique.Repeats(r.key, o, v)
+			r.problem = checker.ShowRepeated(r.key, o, v)
 			return
 		}
 		r.versions[text] = int32(len(r.versions))
@@ -145,7 +144,7 @@ func (r *register) answer(o *history.Operation) {
 	if saw {
 		r.see(o, value)
 	}
-	if expected, missed := unique.Missed(o); missed {
+	if expected, missed := checker.Missed(o); missed {
 		r.noteMiss(o, expected)
 	}
 	if to, writes, _ := checker.Written(o); writes && o.F == history.CAS && o.Outcome == history.OK {
@@ -210,7 +209,7 @@ func (r *register) checkMiss(m miss) {
 		r.order.add(m.version, newer[0], &witness{m.op, m.left, true})
 		return
 	}
-	expected, _ := unique.Missed(m.left)
+	expected, _ := checker.Missed(m.left)
 	f := &finding{name: checker.MonotonicReads, focus: m.left, before: m.op, missed: true,
 		known: checker.ShowValue(expected)}
 	if m.own {

@@ -8,7 +8,6 @@ import (
 
 	"schism/checker"
 	"schism/history"
-	"schism/internal/models/unique"
 )
 
 // timeline has the acknowledged writes of a key, each with a place, and its reads. Each read has
@@ -117,7 +116,7 @@ func registers(k *checker.Key) (*timeline, string) {
 		if writes && o.Outcome != history.Fail {
 			text := history.Text(value)
 			if _, again := written[text]; again {
-				return nil, unique.Repeats(k, o, value)
+				return nil, checker.ShowRepeated(k, o, value)
 			}
 			written[text] = o
 			if o.Outcome == history.OK {

@@ -11,8 +11,9 @@ const drain = "drain"
 
 // expandDrains replaces each drain by dequeues, one for each element. Each dequeue lasts from the
 // start of the drain to its answer, because its exact time is unknown. The information that the
-// queue was empty at the end is lost. A drain that failed removed nothing. A drain without an answer
-// is an error: it may have removed any number of elements, and our histories cannot express that.
+// queue was empty at the end is lost. A drain that failed removed nothing. A drain without an
+// answer is an error: it may have removed any number of elements, and our histories cannot express
+// that.
 func (a *assembler) expandDrains(events []event) ([]event, error) {
 	if !slices.ContainsFunc(events, func(e event) bool { return e.f == drain }) {
 		return events, nil

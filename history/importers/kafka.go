@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"time"
 
-	"schism/checker"
 	"schism/history"
 )
 
@@ -267,7 +266,7 @@ func (r *kafkaReader) countUnseen(imported *Import) {
 	if unseen == 0 {
 		return
 	}
-	records := checker.ShowCount(unseen, "acknowledged record")
+	records := strconv.Itoa(unseen) + " of the acknowledged records"
 	if r.omitted < 0 {
 		imported.Undecided = "No poll has " + records + ", which Jepsen calls invalid."
 		return
@@ -275,7 +274,7 @@ func (r *kafkaReader) countUnseen(imported *Import) {
 	const why = "this file lacks the answers of the last polls: check history.txt"
 	began, ended := r.events[r.firstSeek].time, r.events[r.omitted].time
 	if began >= 0 && time.Duration(ended-began) < caughtUpWithin && r.events[len(r.events)-1].kind == history.OK {
-		imported.NotJudged = append(imported.NotJudged, records+" that no poll has, because "+why)
+		imported.NotJudged = append(imported.NotJudged, records+", which no poll has, because "+why)
 	} else {
 		imported.Undecided = "No poll has " + records + ", but " + why + "."
 	}

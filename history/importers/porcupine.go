@@ -111,7 +111,7 @@ type porcupineReader struct {
 	doubtful  error // the first write that is not ok
 	// nanoseconds is set if the times are known to count them from the start.
 	nanoseconds bool
-	// versions has the field Version of each call: that of its Input, or for a read that of its Output.
+	// versions has the field Version of each call: from the Input, or for a read from the Output.
 	versions []*form
 	// versioned is set if a put has a Version, and an Err that says whether it applied.
 	versioned bool

@@ -336,7 +336,8 @@ func someLogFits(ops []op) bool {
 			return false
 		}
 	}
-	// makes tries each change for the next offset, at the earliest time. No acknowledged one may be left.
+	// makes tries each change for the next offset, at the earliest time. It must use all
+	// acknowledged ones.
 	var makes func(offsets []int64, left []op, now int64) bool
 	makes = func(offsets []int64, left []op, now int64) bool {
 		if len(offsets) == 0 {

@@ -76,7 +76,7 @@ func findJobs(project *types.Project, members map[string]member) {
 	}
 }
 
-// runAlike reports whether two services start the same programs from the same image, in any version.
+// runAlike reports whether two services start the same programs from any version of one image.
 func runAlike(a, b types.ServiceConfig) bool {
 	return imageName(a.Image) == imageName(b.Image) && slices.Equal(programs(a.Entrypoint), programs(b.Entrypoint)) &&
 		slices.Equal(programs(a.Command), programs(b.Command))

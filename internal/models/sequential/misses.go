@@ -9,7 +9,6 @@ import (
 	"schism/checker"
 	"schism/checker/engine"
 	"schism/history"
-	"schism/internal/models/unique"
 )
 
 // checkMisses judges each cas that failed without saying what it found. It may have seen the last
@@ -49,7 +48,7 @@ func (r *register) checkMisses(ops []*history.Operation, sessions []edge) (infer
 		if v := r.byValue[history.Text(saw)]; shown && (v != at.version || at.by == nil) {
 			places[o.Process] = place{v, o}
 		}
-		expected, missed := unique.Missed(o)
+		expected, missed := checker.Missed(o)
 		if !missed || r.byValue[history.Text(expected)] != at.version {
 			continue
 		}

@@ -19,7 +19,6 @@ import (
 	"schism/checker"
 	"schism/checker/engine"
 	"schism/history"
-	"schism/internal/models/unique"
 )
 
 // Check returns the checker.
@@ -92,7 +91,7 @@ func (r *register) noteWrite(k *checker.Key, o *history.Operation) error {
 	case o.Outcome == history.Fail:
 		r.failed[text] = o
 	case r.byValue[text] != nil:
-		return errors.New(unique.Repeats(k, o, value))
+		return errors.New(checker.ShowRepeated(k, o, value))
 	default:
 		r.byValue[text] = &version{value: value, write: o, since: o.Call, until: never}
 		r.versions = append(r.versions, r.byValue[text])

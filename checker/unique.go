@@ -1,23 +1,22 @@
-// Package unique has what the checks share that need unique values in a register.
-package unique
+package checker
 
 import (
 	"fmt"
 
-	"schism/checker"
 	"schism/history"
 )
 
-// Repeats says why a key is undecided on which o writes a value that is not unique.
-func Repeats(k *checker.Key, o *history.Operation, value history.Value) string {
+// ShowRepeated says why a key is undecided for a check that needs unique values: o repeats one.
+func ShowRepeated(k *Key, o *history.Operation, value history.Value) string {
 	switch {
 	case o.F == history.Delete:
-		return fmt.Sprintf("event %d is a delete: the check does not support deletes, because it needs unique values", o.Call)
+		return fmt.Sprintf("event %d is a delete: the check does not support deletes, because it needs unique values",
+			o.Call)
 	case history.Text(value) == history.Text(k.Initial):
 		return fmt.Sprintf("event %d writes the initial value %s: the check needs unique values", o.Call,
-			checker.ShowValue(value))
+			ShowValue(value))
 	}
-	return fmt.Sprintf("event %d writes %s again: the check needs unique values", o.Call, checker.ShowValue(value))
+	return fmt.Sprintf("event %d writes %s again: the check needs unique values", o.Call, ShowValue(value))
 }
 
 // Missed returns the value that a cas expected and did not find, if it does not say what it found.
