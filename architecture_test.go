@@ -31,6 +31,8 @@ var imports = []struct {
 	{"schism/internal/pack", []string{"schism/checker/...", "schism/clients/exec", "schism/configs/strictyaml",
 		"schism/history", "schism/internal/logtime", "schism/run", "schism/scenario", "schism/systems/..."}},
 	{"schism/internal/nodeset", []string{}},
+	{"schism/internal/noproxy", []string{}},
+	{"schism/internal/secrets", []string{}},
 	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
 	{"schism/internal/wait", []string{}},
 	{"schism/internal/waiting", []string{}},
@@ -89,7 +91,8 @@ var imports = []struct {
 		"schism/nemesis", "schism/scenario", "schism/systems", "schism/workload",
 	}},
 	{"schism/run/internal/...", []string{ // the parts of a run see no scenario
-		"schism/configs/strictyaml", "schism/internal/logline", "schism/internal/nodeset", "schism/internal/trial",
+		"schism/configs/strictyaml", "schism/internal/logline", "schism/internal/logtime", "schism/internal/trial",
+		"schism/internal/nodeset",
 		"schism/run/internal/...", "schism/checker/nodes", "schism/clock", "schism/cluster", "schism/history",
 		"schism/nemesis", "schism/systems", "schism/workload",
 	}},
@@ -127,8 +130,8 @@ var imports = []struct {
 }
 
 // anywhere has the small packages that any part of the tester may import.
-var anywhere = []string{"schism/internal/lazy", "schism/internal/reasons", "schism/internal/wait",
-	"schism/internal/waiting"}
+var anywhere = []string{"schism/internal/lazy", "schism/internal/noproxy", "schism/internal/reasons",
+	"schism/internal/secrets", "schism/internal/wait", "schism/internal/waiting"}
 
 // The core is a pure function of its inputs: no clock, no disk, no network.
 var pure = map[string][]string{

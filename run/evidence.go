@@ -40,7 +40,12 @@ func (r *run) keepData(ctx context.Context) {
 		if r.cluster.PauseNode(ctx, node) == nil { // it may have exited
 			defer func() { _ = r.cluster.ResumeNode(context.WithoutCancel(ctx), node) }()
 		}
-		switch left, err := evidence.SaveData(ctx, walker, node, r.dir.Data(node), share); {
+		left, masked, err := evidence.SaveData(ctx, walker, node, r.dir.Data(node), share)
+		if len(masked) > 0 {
+			r.log.Printf("the copy of %s's data has stars for the values of variables in %s, such as %s", node,
+				checker.ShowCount(len(masked), "file"), history.PlainLine(masked[0]))
+		}
+		switch {
 		case err != nil:
 			r.log.Printf("! the copy of %s's data is incomplete: %v", node, err)
 		case len(left) > 0:

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/internal/secrets"
 )
 
 // maxLog bounds what is kept of the standard error of all programs at one node, in bytes.
@@ -82,6 +83,7 @@ func (n *nodeLog) follow(stderr *os.File, pid int) *output {
 		for {
 			line, err := lines.ReadSlice('\n') // a longer line is kept in parts
 			if line = bytes.TrimSpace(line); len(line) > 0 {
+				line = []byte(secrets.Mask(string(line)))
 				o.set(line)
 				n.write(pid, line)
 			}

@@ -1,27 +1,18 @@
 package strictyaml
 
 import (
-	"maps"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
-	"sync"
 
 	"gopkg.in/yaml.v3"
 
 	"schism/internal/lazy"
+	"schism/internal/secrets"
 )
 
 // variable matches ${NAME}, and $${, which stands for ${.
 var variable = lazy.Regexp(`\$\$\{|\$\{[A-Za-z_][A-Za-z0-9_]*\}`)
-
-// expanded has the values that Expand has inserted.
-var expanded struct {
-	sync.Mutex
-	names map[string]string // value → ${NAME}
-	mask  *strings.Replacer
-}
 
 // Expand replaces each ${NAME} by the value of the environment variable, and $${ by ${. A scenario
 // keeps its texts as they are written, and expands them only where it uses them, so that no value
@@ -36,30 +27,9 @@ func Expand(text string) string {
 		if !set {
 			return found
 		}
-		remember(value, found)
+		secrets.Add(value, found)
 		return value
 	})
-}
-
-// remember makes Mask replace the value. A longer value comes first, because it may contain
-// another.
-func remember(value, name string) {
-	expanded.Lock()
-	defer expanded.Unlock()
-	if len(value) < leastMasked || expanded.names[value] != "" {
-		return
-	}
-	if expanded.names == nil {
-		expanded.names = make(map[string]string)
-	}
-	expanded.names[value] = name
-	quoted := strconv.Quote(value) // as error messages have it
-	expanded.names[quoted[1:len(quoted)-1]] = name
-	var pairs []string
-	for _, v := range slices.SortedFunc(maps.Keys(expanded.names), func(a, b string) int { return len(b) - len(a) }) {
-		pairs = append(pairs, v, expanded.names[v])
-	}
-	expanded.mask = strings.NewReplacer(pairs...)
 }
 
 func variableName(found string) (name string, ok bool) {
@@ -67,20 +37,9 @@ func variableName(found string) (name string, ok bool) {
 	return strings.TrimSuffix(name, "}"), ok
 }
 
-// leastMasked is the length of the shortest value that Mask replaces. Shorter ones appear in any
-// text by chance.
-const leastMasked = 4
-
-// Mask replaces the values that Expand has inserted by ${NAME}. It is for messages, which may quote
-// a command or the output of a program.
-func Mask(text string) string {
-	expanded.Lock()
-	defer expanded.Unlock()
-	if expanded.mask == nil {
-		return text
-	}
-	return expanded.mask.Replace(text)
-}
+// Mask replaces the values that Expand has inserted by ${NAME}, also if they are escaped or
+// encoded. It is for messages, which may quote a command or the output of a program.
+func Mask(text string) string { return secrets.Mask(text) }
 
 // CanMask reports whether all variables in a text are set. Mask then replaces their values.
 func CanMask(text string) bool {
@@ -131,6 +90,7 @@ func (d *Document) checkVariables(n *yaml.Node) {
 
 // CheckText reports environment variables in a text that are not set. The text belongs to n.
 func (d *Document) CheckText(n *yaml.Node, text string) {
+	Expand(text) // for Mask: programs inherit a variable, and may print it before schism uses it
 	reported := make(map[string]bool)
 	for _, found := range variable().FindAllString(text, -1) {
 		name, ok := variableName(found)

@@ -11,17 +11,21 @@ import (
 	"path/filepath"
 
 	"schism/cluster"
+	"schism/internal/secrets"
 )
 
 // SaveData writes a node's data to a compressed archive of at most about limit bytes. It returns
-// the names of the files that did not fit. After an error, the archive has the files before it.
-func SaveData(ctx context.Context, c cluster.DataWalker, node, path string, limit int64) (left []string, err error) {
+// the names of the files that did not fit, and of those in which it has masked a secret. After an
+// error, the archive has the files before it.
+func SaveData(
+	ctx context.Context, c cluster.DataWalker, node, path string, limit int64,
+) (left, masked []string, err error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	file, err := os.Create(path)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	zipped, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
 	out := tar.NewWriter(zipped)
@@ -36,11 +40,11 @@ func SaveData(ctx context.Context, c cluster.DataWalker, node, path string, limi
 			return nil
 		}
 		h.Uname, h.Gname = "", ""
-		if err := out.WriteHeader(h); err != nil {
-			return err
+		hadSecret, err := secrets.Archive(out, h, in)
+		if hadSecret {
+			masked = append(masked, h.Name)
 		}
-		_, err = io.CopyN(out, in, h.Size)
 		return errors.Join(err, zipped.Flush())
 	})
-	return left, errors.Join(err, out.Close(), zipped.Close(), file.Close())
+	return left, masked, errors.Join(err, out.Close(), zipped.Close(), file.Close())
 }

@@ -50,7 +50,7 @@ func TestSaveData_Limit(t *testing.T) {
 	zeros, noise := make([]byte, 60_000), make([]byte, 60_000)
 	rand.Read(noise)
 	path := filepath.Join(t.TempDir(), "data", "n1.tar.gz")
-	left, err := SaveData(t.Context(), files{zeros, zeros, noise, noise, []byte("last")}, "n1", path, 100_000)
+	left, _, err := SaveData(t.Context(), files{zeros, zeros, noise, noise, []byte("last")}, "n1", path, 100_000)
 	if err != nil || !slices.Equal(left, []string{"d"}) {
 		t.Fatalf("left out %v: %v", left, err)
 	}
