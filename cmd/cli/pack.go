@@ -26,9 +26,10 @@ binary, the client program, or the compose file and what that builds from. Unpac
 in any folder, it runs.
 
 Your paths and the values of the scenario's environment variables are masked in the
-logs and the report. The list of files and any warnings go to standard error: read
-them before you send the archive. A Markdown text to paste into an issue goes to
-standard output, and is in the archive as README.md.`,
+logs and the report. Private files are left out, unless the scenario names them. The
+list of files and any warnings go to standard error: read them before you send the
+archive. A Markdown text to paste into an issue goes to standard output, and is in
+the archive as README.md.`,
 		Example: `  schism pack store/db/latest > issue.md
   schism pack store/db/latest --data --without bin`,
 		Args: cobra.ExactArgs(1),
@@ -36,8 +37,9 @@ standard output, and is in the archive as README.md.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&out, "out", "", "the folder for the archive (default: the current one)")
-	flags.BoolVar(&o.Data, "data", false, "add the nodes' data, which is not masked")
-	flags.StringArrayVar(&o.With, "with", nil, "another file or folder that the client program needs; can be repeated")
+	flags.BoolVar(&o.Data, "data", false, "add the nodes' data, which may have passwords that schism does not know")
+	flags.StringArrayVar(&o.With, "with", nil,
+		"add a private file, or another file or folder that the client program needs; can be repeated")
 	flags.StringArrayVar(&o.Without, "without", nil,
 		"leave out files that the scenario needs, by their name in the archive: bin, '**/*.key'; can be repeated")
 	return cmd

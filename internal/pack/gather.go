@@ -2,6 +2,7 @@ package pack
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -20,7 +21,7 @@ import (
 // gather finds the files of this machine that a scenario needs, and rewrites the scenario for their
 // places in a pack.
 func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
-	n, err := newNeeded(o.Without)
+	n, err := newNeeded(o)
 	if err != nil {
 		return nil, err
 	}
@@ -67,8 +68,9 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 	}
 	if program, ok := s.Client.Options.(*exec.Driver); ok {
 		n.client(client, program, o.With)
-	} else if len(o.With) > 0 {
-		return nil, fmt.Errorf("--with adds files to a client program, and the scenario %s has none", s.Name)
+	} else if slices.Contains(slices.Collect(maps.Values(n.with)), false) {
+		return nil, fmt.Errorf("--with adds private files that were left out, or files of a client program, "+
+			"and the scenario %s has none", s.Name)
 	}
 	if field(cluster, "binary") != nil && s.Cluster.Runtime == "process" {
 		n.arguments(field(cluster, "command"), field(cluster, "env"))
@@ -120,7 +122,7 @@ func (n *needed) stack(value *yaml.Node, p *compose.Project) {
 		return
 	}
 	folder := filepath.Dir(p.File)
-	own := mentioned([]string{p.File})
+	own := []string{p.File}
 	if env := filepath.Join(folder, ".env"); exists(env) {
 		own = append(own, env)
 	}
@@ -132,7 +134,7 @@ func (n *needed) stack(value *yaml.Node, p *compose.Project) {
 			n.warn("%s names %s, which is not in the pack: write a relative path there", p.Name(), source)
 		}
 	}
-	value.Value = path.Join(n.placeTogether(folder, own, "stack"), p.Name())
+	value.Value = path.Join(n.placeTogether(folder, own, mentioned([]string{p.File}), "stack"), p.Name())
 }
 
 // projectFiles are what a compiler or an interpreter reads, although no command names it.
@@ -146,20 +148,32 @@ var projectFiles = map[string][]string{
 // client takes the files that the command of a client program names, and those that these name in
 // turn. Its folder is mostly that of the scenario, which may have anything else.
 func (n *needed) client(node *yaml.Node, program *exec.Driver, more []string) {
-	var own []string
-	for _, word := range pathWord().FindAllString(program.Exec.String(), -1) {
-		for _, name := range append(projectFiles[word], word) {
-			if file := filepath.Join(program.Dir, name); !filepath.IsAbs(name) && exists(file) {
-				own = append(own, file)
+	var own, sources []string
+	command := program.Exec.String()
+	arguments := strings.FieldsFunc(command, func(r rune) bool { return strings.ContainsRune(" \t\n:;=", r) })
+	for _, word := range pathWord().FindAllString(command, -1) {
+		// Dots within an argument are no folder, but a part of a regular expression or the like.
+		if strings.Trim(word, "./") != "" || slices.Contains(arguments, word) {
+			own = append(own, existing(program.Dir, append(projectFiles[word], word)...)...)
+		}
+	}
+	for _, file := range own {
+		if isBuilt(file) {
+			found := sourcesOf(file, program.Dir)
+			sources = append(sources, found...)
+			if found == nil && len(more) == 0 {
+				n.warn("schism cannot find the source of the client program %s: add it with --with", filepath.Base(file))
 			}
 		}
 	}
 	for _, name := range more {
 		file, _ := filepath.Abs(name) // place reports what it cannot read
-		own = append(own, file)
+		if real, _ := filepath.EvalSymlinks(file); !n.with[real] {
+			own = append(own, file)
+		}
 	}
 	if dir := field(node, "dir"); dir != nil {
-		dir.Value = n.placeTogether(program.Dir, mentioned(own), "client")
+		dir.Value = n.placeTogether(program.Dir, own, mentioned(slices.Concat(own, sources)), "client")
 	}
 	if program.Image == "" {
 		n.arguments(field(node, "exec"), field(node, "env"))

@@ -1,7 +1,6 @@
 package pack
 
 import (
-	"bufio"
 	"cmp"
 	"io"
 	"maps"
@@ -11,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"schism/configs/strictyaml"
 	"schism/internal/logtime"
+	"schism/internal/secrets"
 )
 
 // hider replaces the paths of the sender in texts.
@@ -73,24 +72,11 @@ func (h hider) hide(text string) string {
 }
 
 // copy hides paths, and passwords if masked is set. It returns how the lines have moved.
-func (h hider) copy(out io.Writer, in io.Reader, masked bool) (shifts logtime.Shifts, err error) {
-	lines, buffered := bufio.NewReader(in), bufio.NewWriter(out)
-	var read, written int64
-	for err == nil {
-		var line string
-		line, err = lines.ReadString('\n')
-		hidden := line
+func (h hider) copy(out io.Writer, in io.Reader, masked bool) (logtime.Shifts, error) {
+	return logtime.Rewrite(out, in, func(line string) string {
 		if masked {
-			hidden = strictyaml.Mask(line)
+			line = secrets.Mask(line)
 		}
-		hidden = h.hide(hidden)
-		if read, written = read+int64(len(line)), written+int64(len(hidden)); len(hidden) != len(line) {
-			shifts = append(shifts, [2]int64{read, written})
-		}
-		_, _ = buffered.WriteString(hidden) // Flush has the error
-	}
-	if err != io.EOF {
-		return nil, err
-	}
-	return shifts, buffered.Flush()
+		return h.hide(line)
+	})
 }

@@ -1,6 +1,7 @@
 package pack
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -17,7 +18,6 @@ import (
 	"github.com/moby/patternmatcher/ignorefile"
 
 	"schism/history"
-	"schism/internal/lazy"
 )
 
 // needed are the files of this machine that a scenario needs, with their places in a pack.
@@ -26,6 +26,7 @@ type needed struct {
 	files    map[string]string // name in the pack → path
 	moved    map[string]string // path of a file or folder → name in the pack
 	without  *patternmatcher.PatternMatcher
+	with     map[string]bool // the real paths that --with names, and whether each is in the pack
 	size     int64
 	warnings []string
 	err      error // the first one
@@ -34,16 +35,25 @@ type needed struct {
 // These limit what a scenario brings. A folder may turn out to be a whole home directory.
 const mostBytes, mostFiles = 500_000_000, 10_000
 
-func newNeeded(without []string) (*needed, error) {
-	patterns, err := patternmatcher.New(without)
+func newNeeded(o Options) (*needed, error) {
+	patterns, err := patternmatcher.New(o.Without)
 	if err != nil {
 		return nil, fmt.Errorf("--without: %w", err)
 	}
-	return &needed{files: make(map[string]string), moved: make(map[string]string), without: patterns}, nil
+	n := &needed{files: make(map[string]string), moved: make(map[string]string), with: make(map[string]bool),
+		without: patterns}
+	for _, name := range o.With {
+		file, _ := filepath.Abs(name)
+		real, _ := filepath.EvalSymlinks(file) // add reports what it cannot read
+		n.with[cmp.Or(real, file)] = false
+	}
+	return n, nil
 }
 
 func (n *needed) warn(format string, args ...any) {
-	n.warnings = append(n.warnings, fmt.Sprintf(format, args...))
+	if text := fmt.Sprintf(format, args...); !slices.Contains(n.warnings, text) {
+		n.warnings = append(n.warnings, text)
+	}
 }
 
 // place puts a file or a folder into a folder of the pack, and returns its name there.
@@ -60,9 +70,20 @@ func (n *needed) place(from, folder string) string {
 	return name
 }
 
-// placeTogether puts files that name each other by relative paths below a folder of the pack. It
+// placeTogether puts files that name each other by relative paths below a folder of the pack. The
+// scenario names the first ones. The others are only a guess, so they must not be private. It
 // returns where base is then.
-func (n *needed) placeTogether(base string, files []string, folder string) string {
+func (n *needed) placeTogether(base string, named, guessed []string, folder string) string {
+	files, ignored := slices.Clone(named), make(map[string]map[string]bool)
+	for _, file := range guessed {
+		in := filepath.Dir(file)
+		if ignored[in] == nil {
+			ignored[in] = gitIgnores(in)
+		}
+		if !slices.Contains(files, file) && !n.leavesOut(file, filepath.Base(file), ignored[in]) {
+			files = append(files, file)
+		}
+	}
 	top := base
 	inPack := func(file string) (string, bool) {
 		inside, err := filepath.Rel(top, file)
@@ -74,7 +95,8 @@ func (n *needed) placeTogether(base string, files []string, folder string) strin
 		}
 	}
 	n.moved[top] = folder
-	for _, file := range files {
+	slices.Sort(files)
+	for _, file := range slices.Backward(files) { // a file that is named comes before the search of its folder
 		name, _ := inPack(file)
 		n.add(file, name)
 	}
@@ -86,7 +108,7 @@ func (n *needed) placeTogether(base string, files []string, folder string) strin
 	return name
 }
 
-// add adds a file, or the files below a folder.
+// add adds a file, or the files below a folder that are not private.
 func (n *needed) add(from, name string) {
 	if n.err != nil {
 		return
@@ -100,7 +122,7 @@ func (n *needed) add(from, name string) {
 		n.err = fmt.Errorf("the scenario needs a file that cannot be read: %w; put it back, or add --without %s", err, name)
 		return
 	}
-	ignored := dockerignore(real)
+	ignored, byGit := dockerignore(real), gitIgnores(real)
 	n.err = filepath.WalkDir(real, func(file string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -111,10 +133,14 @@ func (n *needed) add(from, name string) {
 		switch {
 		case file != real && e.IsDir() && (left || isGenerated(file)):
 			return fs.SkipDir
+		case file != real && e.IsDir() && !ignored(inside) && n.leavesOut(file, name, byGit):
+			return fs.SkipDir
 		case left || e.IsDir() || file != real && ignored(inside):
 			return nil
 		case !e.Type().IsRegular():
 			n.warn("%s is a link or a special file, so it is not in the pack", name)
+			return nil
+		case file != real && n.files[name] == "" && n.leavesOut(file, name, byGit):
 			return nil
 		}
 		info, err := e.Info()
@@ -151,16 +177,19 @@ func dockerignore(folder string) func(name string) bool {
 	}
 }
 
-// mayBeSecret matches the names of files that often have passwords or keys.
-var mayBeSecret = lazy.Regexp(`(?i)(^|[./_-])(env|key|secrets?|passwords?|credentials|id_\w+)($|[./_-])`)
-
 // copyNeeded copies the scenario and its files. It cannot change those, so it warns of what they
 // give away.
 func (p *Pack) copyNeeded(n *needed) error {
 	errs := []error{os.WriteFile(p.dir.Scenario(), n.scenario, 0o644)}
+	if bytes.Contains(n.scenario, []byte("PRIVATE KEY-----")) {
+		p.Warnings = append(p.Warnings, `scenario.yaml has a private key: write "${KEY}" in its place, and run it again`)
+	}
 	for _, name := range slices.Sorted(maps.Keys(n.files)) {
 		errs = append(errs, p.copyFile(name, n.files[name]))
-		if mayBeSecret().MatchString(name) {
+		if why := whyPrivate(n.files[name]); why != "" {
+			p.Warnings = append(p.Warnings, name+" may have passwords or keys, because "+why+
+				": look at it before you send the pack")
+		} else if mayBeSecret().MatchString(name) {
 			p.Warnings = append(p.Warnings, name+" may have passwords or keys: look at it before you send the pack")
 		}
 	}
@@ -177,7 +206,8 @@ func (p *Pack) copyFile(name, from string) error {
 	if err != nil {
 		return err
 	}
-	return p.create(name, 0o644|info.Mode()&0o111, func(out io.Writer) error {
+	p.modes[name] = info.Mode().Perm() // servers refuse a key that others may read
+	return p.create(name, func(out io.Writer) error {
 		_, err := io.Copy(out, in)
 		return err
 	})

@@ -19,6 +19,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/logtime"
+	"schism/internal/secrets"
 	"schism/run"
 	"schism/scenario"
 )
@@ -26,7 +27,7 @@ import (
 // Options say what a pack has beside the usual files.
 type Options struct {
 	Data    bool     // the nodes' data
-	With    []string // more files and folders that the client program needs
+	With    []string // private files, and more files and folders that the client program needs
 	Without []string // patterns of names in the pack, as in .dockerignore
 }
 
@@ -39,6 +40,7 @@ type Pack struct {
 
 	dir    history.RunDir
 	hidden hider
+	modes  map[string]fs.FileMode // of the files that the scenario needs, by name
 }
 
 // File is a file of a pack.
@@ -69,7 +71,7 @@ func Make(dir history.RunDir, o Options) (_ *Pack, err error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Pack{Name: nameOf(s, result), dir: history.RunDir(folder)}
+	p := &Pack{Name: nameOf(s, result), dir: history.RunDir(folder), modes: make(map[string]fs.FileMode)}
 	defer func() {
 		if err != nil {
 			p.Close()
@@ -80,6 +82,10 @@ func Make(dir history.RunDir, o Options) (_ *Pack, err error) {
 		return nil, err
 	}
 	p.Warnings, p.hidden = needed.warnings, newHider(string(dir), folder, needed.moved)
+	if o.Data && exists(filepath.Join(string(dir), history.DataFolder)) {
+		p.Warnings = append(p.Warnings, "the nodes' data may have passwords or keys: schism masks only the values "+
+			"of the scenario's variables, and not in files that a node has compressed")
+	}
 	if err := errors.Join(p.copyRun(dir, o.Data), p.copyNeeded(needed)); err != nil {
 		return nil, err
 	}
@@ -128,13 +134,12 @@ func (p *Pack) copyRun(dir history.RunDir, data bool) error {
 			return err
 		}
 		defer in.Close()
-		return p.create(name, 0o644, func(out io.Writer) (err error) {
+		return p.create(name, func(out io.Writer) (err error) {
 			if isData {
-				_, err = io.Copy(out, in)
-			} else {
-				// The history has no password, and a value that looks like one must stay as it is.
-				shifts[name], err = p.hidden.copy(out, in, name != "history.jsonl" && name != "result.json")
+				return copyData(out, in)
 			}
+			// The history has no password, and a value that looks like one must stay as it is.
+			shifts[name], err = p.hidden.copy(out, in, name != "history.jsonl" && name != "result.json")
 			return err
 		})
 	})
@@ -143,18 +148,41 @@ func (p *Pack) copyRun(dir history.RunDir, data bool) error {
 		return err
 	}
 	defer times.Close()
-	return p.create(logtime.File, 0o644, func(out io.Writer) error {
+	return p.create(logtime.File, func(out io.Writer) error {
 		return logtime.Shift(out, times, func(node string) logtime.Shifts {
 			return shifts[path.Join("nodes", node, node+".log")]
 		})
 	})
 }
 
-func (p *Pack) create(name string, mode fs.FileMode, write func(io.Writer) error) error {
+// copyData copies the archive with a node's data, and masks it: older versions of schism did not.
+func copyData(to io.Writer, from io.Reader) error {
+	unzipped, err := gzip.NewReader(from)
+	if err != nil {
+		return fmt.Errorf("read the data of a node: %w", err)
+	}
+	zipped, _ := gzip.NewWriterLevel(to, gzip.BestSpeed) // the level is valid
+	in, out := tar.NewReader(unzipped), tar.NewWriter(zipped)
+	for err == nil {
+		var h *tar.Header
+		if h, err = in.Next(); err == nil {
+			_, err = secrets.Archive(out, h, in)
+		}
+	}
+	if err == io.EOF {
+		err = out.Close()
+	}
+	if errors.Is(err, io.ErrUnexpectedEOF) { // the run has reported that its copy is incomplete
+		err = nil
+	}
+	return errors.Join(err, zipped.Close())
+}
+
+func (p *Pack) create(name string, write func(io.Writer) error) error {
 	if err := os.MkdirAll(filepath.Dir(p.path(name)), 0o755); err != nil {
 		return err
 	}
-	file, err := os.OpenFile(p.path(name), os.O_CREATE|os.O_WRONLY|os.O_TRUNC, mode)
+	file, err := os.Create(p.path(name))
 	if err != nil {
 		return err
 	}
@@ -199,8 +227,8 @@ func (p *Pack) add(out *tar.Writer, f File) error {
 		return err
 	}
 	about := &tar.Header{Name: path.Join(p.Name, f.Name), Size: f.Size, Mode: 0o644, ModTime: info.ModTime()}
-	if info.Mode()&0o100 != 0 {
-		about.Mode = 0o755
+	if mode, ok := p.modes[f.Name]; ok {
+		about.Mode = int64(mode)
 	}
 	if err := out.WriteHeader(about); err != nil {
 		return err
