@@ -2,10 +2,12 @@ package clientlink
 
 import (
 	"context"
+	"errors"
 	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"schism/cluster"
@@ -89,6 +91,7 @@ func (p *proxy) run(listener net.Listener) {
 				if !p.serve(client) {
 					down.Store(true)
 					listener.Close()
+					reset(client)
 				}
 				client.Close()
 			}(client, listener)
@@ -136,12 +139,13 @@ func (p *proxy) serve(client net.Conn) (accepted bool) {
 
 // carry passes on one direction of a connection, and then its end.
 func (p *proxy) carry(link cluster.Link, from, to net.Conn) {
-	var hungUp atomic.Bool
+	var hungUp, refused atomic.Bool // refused: the node has reset the connection before its first byte
 	messages := make(chan message, mostMessages)
 	go func() {
 		defer close(messages)
-		for buffer := make([]byte, messageSize); !hungUp.Load(); {
-			n, _ := from.Read(buffer) // each error is the end, and comes without data
+		for buffer, first := make([]byte, messageSize), true; !hungUp.Load(); first = false {
+			n, err := from.Read(buffer) // each error is the end, and comes without data
+			refused.Store(first && link.From == p.node && errors.Is(err, syscall.ECONNRESET))
 			hungUp.Store(n == 0)
 			messages <- p.send(link, slices.Clone(buffer[:n]))
 		}
@@ -154,5 +158,14 @@ func (p *proxy) carry(link cluster.Link, from, to net.Conn) {
 			_ = from.(*net.TCPConn).CloseRead() // it fails only if the sender is gone too
 		}
 	}
+	if refused.Load() {
+		reset(to)
+	}
 	_ = to.(*net.TCPConn).CloseWrite() // it fails only if the receiver is gone
+}
+
+// reset closes a connection in a way that its client cannot take for the act of a living node.
+func reset(client net.Conn) {
+	_ = client.(*net.TCPConn).SetLinger(0) // it fails only if the connection is closed
+	client.Close()
 }

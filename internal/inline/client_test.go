@@ -266,6 +266,39 @@ func TestClient_CutAnswers(t *testing.T) {
 	expect(t, dial(t, `read: {send: "{{.Key}}", absent: ""}`, address), read, "fail the answer has no end: 12")
 }
 
+// An answer without a length looks whole although the end of its node has cut it.
+func TestClient_CutByKill(t *testing.T) {
+	cut := "fail " + errCut.Error()
+	for _, c := range []struct{ body, then, want string }{
+		{"1\n2\n", "lives", "ok [1,2]"},
+		{"1\n2\n", "refuses", cut},
+		{"1\n2\n", "resets", cut}, // as a relay does
+		{"12", "refuses", cut},
+		{"[1]\n", "refuses", cut},
+		{"[1,2]", "refuses", "ok [1,2]"},
+	} {
+		l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer l.Close()
+		go func() {
+			for conn, err := l.AcceptTCP(); err == nil; conn, err = l.AcceptTCP() {
+				if _, err := http.ReadRequest(bufio.NewReader(conn)); err == nil {
+					fmt.Fprint(conn, "HTTP/1.0 200 OK\r\n\r\n", c.body)
+				} else if c.then == "resets" {
+					conn.SetLinger(0)
+				}
+				if c.then == "refuses" {
+					l.Close()
+				}
+				conn.Close()
+			}
+		}()
+		expect(t, dial(t, `read: {http: "/{{.Key}}", absent: 404}`, l.Addr().String()), list, c.want)
+	}
+}
+
 func TestClient_LateLine(t *testing.T) {
 	ctx, timeOut := context.WithCancel(t.Context())
 	var requests atomic.Int32

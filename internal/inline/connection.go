@@ -3,6 +3,7 @@ package inline
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -40,7 +41,7 @@ func (c *connection) exchange(ctx context.Context, m message) (a *answer, sent b
 	if _, err = conn.Write(request); err == nil && m.method == "" {
 		a, err = c.readLines(m.more)
 	} else if err == nil {
-		a, keep, err = c.readHTTP(m.method)
+		a, keep, err = c.readHTTP(ctx, m.method)
 	}
 	if c.limit.N == 0 {
 		err = fmt.Errorf("the answer has more than %d MiB", mostBytes>>20)
@@ -99,22 +100,61 @@ func (c *connection) readLines(more conditions) (*answer, error) {
 }
 
 // readHTTP also returns whether the connection can take another request.
-func (c *connection) readHTTP(method string) (a *answer, keep bool, err error) {
+func (c *connection) readHTTP(ctx context.Context, method string) (a *answer, keep bool, err error) {
 	resp, err := http.ReadResponse(c.in, &http.Request{Method: method})
 	if err != nil {
 		return nil, false, err
 	}
 	if resp.StatusCode/100 == 1 { // the real answer follows
-		return c.readHTTP(method)
+		return c.readHTTP(ctx, method)
 	}
 	body, err := io.ReadAll(resp.Body) // at its end it needs no Close, which could block before
 	if err != nil {
 		return nil, false, err
 	}
+	unframed := resp.ContentLength < 0 && resp.TransferEncoding == nil // it ends with the connection
+	if unframed && len(body) > 0 && !showsEnd(body) {
+		c.close() // a server with one thread may wait for that
+		if err := c.checkAlive(ctx); err != nil {
+			return nil, false, err
+		}
+	}
 	a = newAnswer(body)
 	a.status, a.header = resp.StatusCode, resp.Header
-	a.doubtful = len(body) == 0 && resp.ContentLength < 0 && resp.TransferEncoding == nil
+	a.doubtful = unframed && len(body) == 0
 	return a, !resp.Close, nil
+}
+
+// showsEnd reports whether a body is a whole object or list of JSON. Half of a number is JSON too,
+// and after the end of a line, more lines of JSON may have followed.
+func showsEnd(body []byte) bool {
+	last := body[len(body)-1]
+	return (last == '}' || last == ']') && json.Valid(body)
+}
+
+var errCut = errors.New("the answer may be cut: it has no Content-Length, and the node was gone after it")
+
+// checkAlive returns an error unless the node still serves connections. Then its end has not cut
+// the answer before. To connect proves too little: a relay accepts connections for a dead node, and
+// so does the kernel while a process exits. But both reset them, whereas a server closes one on
+// which no request comes.
+func (c *connection) checkAlive(ctx context.Context) error {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", c.address)
+	if err == nil {
+		defer conn.Close()
+		defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
+		err = conn.(*net.TCPConn).CloseWrite()
+	}
+	if err == nil {
+		_, err = conn.Read(make([]byte, 1)) // some servers complain first
+	}
+	switch {
+	case err == nil || err == io.EOF:
+		return nil
+	case ctx.Err() != nil:
+		return err
+	}
+	return errCut
 }
 
 func (c *connection) close() {
