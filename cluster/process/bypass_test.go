@@ -160,6 +160,17 @@ func TestBypass(t *testing.T) {
 	}
 }
 
+// A connection that waits to be accepted has no inode, and a listener has no peer.
+func TestFindDetours_UnacceptedSocket(t *testing.T) {
+	var sockets []socket
+	for _, node := range cluster.Names(2) {
+		sockets = append(sockets, socket{protocol: unixSocket}, socket{node: node, protocol: unixSocket})
+	}
+	if found := findDetours(sockets, cluster.Names(2), nil); len(found) > 0 {
+		t.Errorf("found %v", found)
+	}
+}
+
 // Namespaces separate only networks, so nodes can still meet in the file system.
 func TestBypass_Namespaces(t *testing.T) {
 	r := Runtime{Temp: t.TempDir(), Agent: testenv.Schism(t)}

@@ -91,6 +91,7 @@ func findDetours(sockets []socket, nodes []string, known map[netip.AddrPort]door
 	}
 	for _, s := range sockets {
 		switch {
+		case s.protocol == unixSocket && s.peer == 0: // it has no peer, or one that is not accepted yet
 		case s.protocol == unixSocket:
 			add(s.node, door{node: byInode[s.peer]}, "%s talks to %s over a Unix socket", s.node, byInode[s.peer])
 		case s.remote.Port() != 0:
