@@ -10,8 +10,11 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/containerd/errdefs"
+
+	"schism/internal/secrets"
 )
 
 // place copies the program's files into a container that does not run.
@@ -29,8 +32,11 @@ func (n *node) place(ctx context.Context, files map[string]string) error {
 		}
 		folder, err := n.folder(ctx, path.Dir(file), folders, out)
 		if err == nil {
-			size := int64(len(files[name]))
-			err = out.WriteHeader(&tar.Header{Name: file, Mode: 0o644, Size: size, Uid: folder.Uid, Gid: folder.Gid})
+			about := &tar.Header{Name: file, Mode: 0o644, Size: int64(len(files[name])), Uid: folder.Uid, Gid: folder.Gid}
+			if secrets.In(files[name]) && n.owns(ctx, file) { // servers refuse a key that others may read
+				about.Mode = 0o600
+			}
+			err = out.WriteHeader(about)
 		}
 		if err == nil {
 			_, err = io.WriteString(out, files[name])
@@ -47,6 +53,16 @@ func (n *node) place(ctx context.Context, files map[string]string) error {
 		return fmt.Errorf("cannot place its files: %w", err)
 	}
 	return nil
+}
+
+// owns reports whether a placed file will belong to the node's user. That is only known in the data
+// folder, and only if no other user may write there.
+func (n *node) owns(ctx context.Context, file string) bool {
+	if !strings.HasPrefix(file, n.cluster.data+"/") {
+		return false
+	}
+	data, err := n.about(ctx, n.cluster.data)
+	return err == nil && data.Mode&0o022 == 0
 }
 
 // folder returns the owner and mode of a directory in the container. If the directory is missing,

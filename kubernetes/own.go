@@ -14,6 +14,7 @@ import (
 
 	"schism/cluster"
 	"schism/docker/netagent"
+	"schism/internal/secrets"
 )
 
 // ownProgram is a program that schism starts in a pod of its own. It runs beside the first process
@@ -91,8 +92,12 @@ func (p *ownProgram) place(ctx context.Context, files map[string]string) error {
 		if !path.IsAbs(name) {
 			name = path.Join(c.data(), name)
 		}
+		script := `mkdir -p "$1" && cat >"$0"`
+		if strings.HasPrefix(name, c.data()+"/") && secrets.In(content) { // servers refuse a key that others may read
+			script += ` && chmod 600 "$0"`
+		}
 		_, err := c.run(ctx, c.namespace, p.pod, p.container, strings.NewReader(content),
-			[]string{"sh", "-c", `mkdir -p "$1" && cat >"$0"`, name, path.Dir(name)})
+			[]string{"sh", "-c", script, name, path.Dir(name)})
 		if err != nil {
 			return fmt.Errorf("cannot place the file %s: %w", name, err)
 		}

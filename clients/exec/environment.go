@@ -2,13 +2,13 @@ package exec
 
 import (
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
 	"schism/cluster"
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
+	"schism/internal/noproxy"
 )
 
 // own are the variables in which schism gives a program the address of its node.
@@ -48,7 +48,7 @@ func (d *Driver) environment(n cluster.Node) ([]string, error) {
 		addresses = append(addresses, name+"="+address)
 	}
 	v.Listen = v.Dial[n.Name]
-	all := os.Environ()
+	all := noproxy.Environ(v.Dial)
 	for _, name := range slices.Sorted(maps.Keys(d.Env)) {
 		value, err := d.Env[name].Render(v)
 		if err != nil {

@@ -15,6 +15,8 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/wallclock"
+	"schism/internal/noproxy"
+	"schism/internal/secrets"
 )
 
 // outputTime is how long Exec waits for the output of processes that a command left running.
@@ -116,7 +118,7 @@ func (n *node) command(ctx context.Context, program string, args []string) *exec
 		folder = ""
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Dir, cmd.Env = folder, slices.Concat(os.Environ(), n.runs.Load().setup.Env)
+	cmd.Dir, cmd.Env = folder, slices.Concat(noproxy.Environ(n.view.Dial), n.runs.Load().setup.Env)
 	return n.enter(cmd)
 }
 
@@ -131,7 +133,11 @@ func (n *node) place(files map[string]string) error {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return err
 		}
-		if err := os.WriteFile(path, []byte(content), 0o644); err != nil {
+		mode := os.FileMode(0o644)
+		if secrets.In(content) { // servers refuse a key that others may read
+			mode = 0o600
+		}
+		if err := os.WriteFile(path, []byte(content), mode); err != nil {
 			return err
 		}
 	}

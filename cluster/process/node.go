@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,6 +12,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/disk"
+	"schism/internal/noproxy"
 )
 
 const (
@@ -109,7 +109,7 @@ func (n *node) fork(setup cluster.Setup) (*proc, error) {
 	}
 	defer log.Close() // the child has its own copy
 	cmd := n.command(context.Background(), n.runs.Load().Binary, setup.Args)
-	cmd.Env = append(os.Environ(), setup.Env...)
+	cmd.Env = append(noproxy.Environ(n.view.Dial), setup.Env...)
 	cmd.Stdout, cmd.Stderr = log, log
 	releaseAll(n.ports)
 	if spaces := n.cluster.spaces; spaces != nil {
