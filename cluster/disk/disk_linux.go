@@ -307,7 +307,7 @@ func (d *Disk) unsaved() (string, error) {
 		}
 		if dirty := d.dirty[info.Sys().(*syscall.Stat_t).Ino]; dirty != nil {
 			lost.files = append(lost.files, entry.Name())
-			lost.bytes += int64(len(dirty.chunks)) * chunkSize
+			lost.bytes += min(int64(len(dirty.chunks))*chunkSize, info.Size())
 		}
 		return nil
 	})

@@ -118,7 +118,7 @@ func TestRandomChanges(t *testing.T) {
 				m.log = append(m.log, "power loss")
 				m.live = maps.Clone(m.saved)
 				for _, f := range m.live {
-					f.live = f.saved
+					*f = content{live: f.saved, saved: f.saved}
 				}
 				m.compare(t, "after the power loss")
 			}
@@ -126,7 +126,29 @@ func TestRandomChanges(t *testing.T) {
 	}
 }
 
-type content struct{ live, saved string }
+type content struct {
+	live, saved string
+	written     []int   // the chunks that were written since the last fsync of the file
+	cut         *string // the content after a truncate that no fsync has followed
+	early       []int   // the chunks that were written before that truncate
+}
+
+// commit saves what any fsync saves: names, and truncates with the chunks that were written before.
+func (m *model) commit() {
+	m.saved = maps.Clone(m.live)
+	for _, f := range m.live {
+		if f.cut == nil {
+			continue
+		}
+		saved := []byte(*f.cut)
+		for _, chunk := range f.early {
+			if at := chunk * chunkSize; at < len(saved) {
+				copy(saved[at:min(len(saved), at+chunkSize)], f.live[at:])
+			}
+		}
+		f.saved, f.cut = string(saved), nil
+	}
+}
 
 type names map[string]*content
 
@@ -165,6 +187,9 @@ func (m *model) step() error {
 		}
 		padded := f.live + strings.Repeat("\x00", max(0, offset-len(f.live)))
 		f.live = padded[:offset] + text + padded[min(len(padded), offset+len(text)):]
+		for chunk := offset / chunkSize; chunk*chunkSize < offset+len(text); chunk++ {
+			f.written = append(f.written, chunk)
+		}
 		return m.open(name, func(file *os.File) error {
 			_, err := file.WriteAt([]byte(text), int64(offset))
 			return err
@@ -172,6 +197,7 @@ func (m *model) step() error {
 	case kind == 3:
 		size := m.random.IntN(3 * chunkSize)
 		f.live = (f.live + strings.Repeat("\x00", max(0, size-len(f.live))))[:size]
+		f.cut, f.early = new(f.live), f.written
 		return os.Truncate(m.path(name), int64(size))
 	case kind == 4:
 		delete(m.live, name)
@@ -188,14 +214,14 @@ func (m *model) step() error {
 		if err := os.Remove(m.path(name)); err != nil {
 			return err
 		}
-		m.live[name] = &content{live: "new"}
+		m.live[name] = &content{live: "new", written: []int{0}}
 		return os.WriteFile(m.path(name), []byte("new"), 0o644)
 	case kind == 8:
-		m.saved = maps.Clone(m.live)
+		m.commit()
 		return syncPath(m.path(filepath.Dir(name)))
 	case kind > 8:
-		m.saved = maps.Clone(m.live)
-		f.saved = f.live
+		m.commit()
+		f.saved, f.written = f.live, nil
 		return m.open(name, (*os.File).Sync)
 	}
 	return nil

@@ -141,6 +141,7 @@ func TestDurable_Content(t *testing.T) {
 	must(t, writeSynced(other, "other"))
 	syncOther := func(int) error { return syncPath(other) }
 	syncFolder := func(int) error { return syncPath(d.Data()) }
+	reserve := allocate(unix.FALLOC_FL_KEEP_SIZE, 0, 5*chunkSize)
 	syncRange := func(fd int) error { return unix.SyncFileRange(fd, 0, 0, unix.SYNC_FILE_RANGE_WRITE_AND_WAIT) }
 	undirect := func(fd int) error { // as dd does for its last block
 		_, err := unix.FcntlInt(uintptr(fd), unix.F_SETFL, 0)
@@ -165,6 +166,12 @@ func TestDurable_Content(t *testing.T) {
 		"O_DIRECT, O_DSYNC, io_submit": {unix.O_DIRECT | unix.O_DSYNC, []call{writeAsync}, true},
 		"O_DSYNC, copy_file_range":     {unix.O_DSYNC, []call{copyRange}, true},
 		"MS_SYNC":                      {0, []call{writeMapped(unix.MS_SYNC)}, true},
+		"shrink, other fsync":          {0, []call{truncate(5), syncOther}, true},
+		"grow, fsync of the folder":    {0, []call{truncate(5 * chunkSize), syncFolder}, true},
+		"O_TRUNC, other fsync":         {unix.O_TRUNC, []call{syncOther}, true},
+		"fallocate, other fsync":       {0, []call{allocate(0, 0, 5*chunkSize), syncOther}, true},
+		"write, shrink, other fsync":   {0, []call{write, truncate(5), syncOther}, true},
+		"fsync of another, reserved":   {0, []call{write, reserve, syncOther}, false},
 		"sync_file_range":              {0, []call{write, syncRange}, false},
 		"syncfs":                       {0, []call{write, unix.Syncfs}, false}, // promised, but invisible
 	}
@@ -187,9 +194,20 @@ func TestDurable_Content(t *testing.T) {
 	}
 	old := strings.Repeat("old", chunkSize)
 	want := map[string]string{}
+	for name := range ways {
+		must(t, writeSynced(filepath.Join(d.Data(), name), old))
+	}
+	// Any fsync saves a new size, so the ways that must lose one come after all others.
+	var early, late []string
 	for name, w := range ways {
-		path := filepath.Join(d.Data(), name)
-		must(t, writeSynced(path, old))
+		if w.stays || strings.HasPrefix(name, "fsync") {
+			early = append(early, name)
+		} else {
+			late = append(late, name)
+		}
+	}
+	for _, name := range append(early, late...) {
+		w, path := ways[name], filepath.Join(d.Data(), name)
 		fd, err := unix.Open(path, unix.O_RDWR|unix.O_CLOEXEC|w.flags, 0)
 		must(t, err)
 		for _, call := range w.calls {
@@ -211,6 +229,19 @@ func TestDurable_Content(t *testing.T) {
 		if got, err := os.ReadFile(filepath.Join(d.Data(), name)); err != nil || string(got) != want[name] {
 			t.Errorf("%s: has the old content: %t, want %t (%v)", name, string(got) == old, !w.stays, err)
 		}
+	}
+}
+
+// A new size does not save later writes, and it follows its file to a new name.
+func TestDurable_SizeThenWrite(t *testing.T) {
+	d := newDisk(t)
+	a, b := filepath.Join(d.Data(), "a"), filepath.Join(d.Data(), "b")
+	must(t, writeSynced(a, "old"), os.WriteFile(a, []byte("new"), 0o644), os.Rename(a, b), syncPath(d.Data()),
+		writeSynced(a, "old"), os.WriteFile(a, []byte("new"), 0o644), syncPath(d.Data()), syncPath(a))
+	losePower(t, d)
+	want := map[string]string{"": "", "/a": "new", "/b": ""}
+	if got := describe(t, d.Data()); !maps.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -374,7 +405,7 @@ func TestLosePower_NamesFiles(t *testing.T) {
 	d := newDisk(t)
 	must(t, writeSynced(filepath.Join(d.Data(), "log"), "kept"),
 		os.WriteFile(filepath.Join(d.Data(), "myid"), []byte("1"), 0o644))
-	const want = "content of myid (17 kB) and changes of names (1)"
+	const want = "content of myid (1 kB) and changes of names (1)"
 	if lost, err := d.Change(cluster.DiskChange{Do: cluster.LosePower}); lost != want {
 		t.Errorf("got %q, %v; want %q", lost, err, want)
 	}

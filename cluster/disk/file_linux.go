@@ -63,14 +63,19 @@ func (f *file) fill(ctx context.Context, offset int64, size int, do func() sysca
 // Allocate implements fs.FileAllocater.
 func (f *file) Allocate(ctx context.Context, offset, size uint64, mode uint32) syscall.Errno {
 	zeroes := mode&(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_ZERO_RANGE) != 0
+	var before, now fuse.AttrOut
+	if errno := f.Getattr(ctx, &before); errno != 0 {
+		return errno
+	}
 	errno := f.write(offset, int(size), zeroes, func() syscall.Errno {
 		return f.LoopbackFile.Allocate(ctx, offset, size, mode)
 	})
-	var now fuse.AttrOut
 	if d := f.node.disk; errno == 0 && f.Getattr(ctx, &now) == 0 {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.edit(f.node).resize(now.Size)
+		e := d.edit(f.node)
+		e.resize(now.Size)
+		e.journaled = e.journaled || zeroes || now.Size != before.Size
 	}
 	return errno
 }

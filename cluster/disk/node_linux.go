@@ -167,7 +167,7 @@ func (n *node) setattr(
 		attributes := uint32(fuse.FATTR_MODE | fuse.FATTR_UID | fuse.FATTR_GID)
 		if size, resized := in.GetSize(); resized {
 			e := n.disk.edit(n)
-			e.shortest = min(e.shortest, int64(size))
+			e.shortest, e.journaled = min(e.shortest, int64(size)), true
 			e.resize(size)
 		} else {
 			attributes |= fuse.FATTR_MTIME // otherwise the time is saved with the content

@@ -25,10 +25,11 @@ type edits struct {
 	chunks   map[uint64]struct{} // the parts that were written, by their number
 	shortest int64               // the least size that the file was cut to
 
-	// For a torn power loss:
 	resized bool                // by a truncate or an fallocate
 	size    int64               // after the last of these
 	early   map[uint64]struct{} // the chunks that were written before it
+
+	journaled bool // one of these has changed the file, and the next fsync of any file saves that
 }
 
 // change repeats a change of names or attributes in the copy of the disk at root.
@@ -64,8 +65,8 @@ func (e *edits) mark(from, to uint64) {
 	}
 }
 
-// save makes the content of a file survive, and all changes of names so far. If this fails, the
-// saved copy is wrong, and the next power loss returns the error.
+// save makes the content of a file survive, and all changes of names and sizes so far. If this
+// fails, the saved copy is wrong, and the next power loss returns the error.
 func (d *Disk) save(n *node, f fusefs.FileHandle) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -73,13 +74,35 @@ func (d *Disk) save(n *node, f fusefs.FileHandle) {
 	ino := n.StableAttr().Ino
 	dirty := d.dirty[ino]
 	delete(d.dirty, ino)
-	if dirty == nil {
+	d.saveSizes()
+	if dirty != nil {
+		d.savePart(n.where(f), dirty, chunksUpTo(dirty.chunks, math.MaxInt64))
+	}
+}
+
+// saveSizes saves each truncate and fallocate, with the earlier writes to its file. ext4 and XFS
+// have sizes in the same journal as names, so any fsync saves both. The names must be saved
+// already.
+func (d *Disk) saveSizes() {
+	for ino, e := range d.dirty {
+		if !e.journaled {
+			continue
+		}
+		d.savePart(nameOf(d.live, ino), e, chunksUpTo(e.early, e.size))
+		e.journaled, e.shortest = false, math.MaxInt64
+		if len(e.chunks) == 0 {
+			delete(d.dirty, ino)
+		}
+	}
+}
+
+// savePart does nothing for a file that has no path any more.
+func (d *Disk) savePart(path string, e *edits, p part) {
+	if path == "" {
 		return
 	}
-	if path := n.where(f); path != "" {
-		if err := dirty.copy(filepath.Join(d.saved, path), filepath.Join(d.live, path)); err != nil {
-			d.broken = errors.Join(d.broken, fmt.Errorf("fsync of %s: %w", path, err))
-		}
+	if err := e.copyPart(filepath.Join(d.saved, path), filepath.Join(d.live, path), p); err != nil {
+		d.broken = errors.Join(d.broken, fmt.Errorf("fsync of %s: %w", path, err))
 	}
 }
 
@@ -97,15 +120,15 @@ type part struct {
 	size    int64 // where the file ends at the latest
 }
 
-// copy repeats the edits of the file from in the file to.
-func (e *edits) copy(to, from string) error {
-	all := part{unit: chunkSize, size: math.MaxInt64}
-	for i := range e.chunks {
+func chunksUpTo(chunks map[uint64]struct{}, size int64) part {
+	all := part{unit: chunkSize, size: size}
+	for i := range chunks {
 		all.offsets = append(all.offsets, int64(i)*chunkSize)
 	}
-	return e.copyPart(to, from, all)
+	return all
 }
 
+// copyPart repeats some edits of the file from in the file to.
 func (e *edits) copyPart(to, from string, p part) (err error) {
 	in, err := os.Open(from)
 	if err != nil {
