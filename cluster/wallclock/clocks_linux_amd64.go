@@ -136,6 +136,10 @@ func (c *Clocks) set(v *vdso, pid int) error {
 		if right {
 			return nil
 		}
+		// install stops the process, and only the tracer can hide that from it.
+		if err := c.trace(pid); err != nil {
+			return err
+		}
 		if err := p.install(); err != nil {
 			return err
 		}
@@ -149,8 +153,8 @@ func (c *Clocks) set(v *vdso, pid int) error {
 		}
 	}
 	// The tracer comes first, so that no deadline from the wrong clock reaches the kernel.
-	if !right && !is.same(want) && !inGo(pid) {
-		if err := c.tracer.follow(pid); err != nil {
+	if !right && !is.same(want) {
+		if err := c.trace(pid); err != nil {
 			return err
 		}
 	}
@@ -158,6 +162,14 @@ func (c *Clocks) set(v *vdso, pid int) error {
 		return err
 	}
 	return c.tracer.retime()
+}
+
+// trace attaches the tracer, unless the process runs a Go program.
+func (c *Clocks) trace(pid int) error {
+	if inGo(pid) {
+		return nil
+	}
+	return c.tracer.follow(pid)
 }
 
 // parameters are those of the hook: see hook.asm.

@@ -38,6 +38,8 @@ type traced struct {
 	wait  *shiftedWait // the system call that it is in, if that has a deadline on the wall clock
 	visit func()       // runs at its next stop
 	leave bool         // detach at its next stop
+
+	woken time.Time // when the system call that it is in was first repeated; zero: it was not
 }
 
 // following are the options for a process whose system calls are traced.
@@ -252,12 +254,17 @@ func ownChild(id int) bool {
 // thread has been killed, which is its next event.
 func (s *session) resume(id int, thread *traced, signal unix.Signal, event int) {
 	request, pass := unix.PTRACE_SYSCALL, unix.Signal(0)
+	var r unix.PtraceRegs
+	entering := unix.PtraceGetRegs(id, &r) == nil && signal == unix.SIGTRAP|0x80 && int64(r.Rax) == notBegun
+	if !entering {
+		thread.repeat(id, &r)
+	}
 	switch {
 	case signal == unix.SIGTRAP|0x80 && thread.wait != nil:
 		thread.wait.end(id)
 		thread.wait = nil
-	case signal == unix.SIGTRAP|0x80 && !s.closing:
-		thread.wait = beginWait(s.vdso, id)
+	case entering && !s.closing:
+		thread.wait = beginWait(s.vdso, id, r)
 	case event == unix.PTRACE_EVENT_EXEC:
 		*thread = traced{leave: inGo(id)}
 	case event == unix.PTRACE_EVENT_STOP && signal != unix.SIGTRAP:
@@ -265,7 +272,11 @@ func (s *session) resume(id int, thread *traced, signal unix.Signal, event int) 
 	case event == 0 && signal != unix.SIGTRAP|0x80:
 		pass = signal
 	}
-	if thread.leave || s.closing {
+	switch {
+	case !thread.leave && !s.closing:
+	case entering: // to detach here would interrupt the call, and no tracer would repeat it
+		_ = unix.PtraceInterrupt(id)
+	default:
 		request = unix.PTRACE_DETACH
 		delete(s.threads, id)
 	}

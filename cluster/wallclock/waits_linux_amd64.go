@@ -49,13 +49,9 @@ const (
 	lastDeadline  = 7e9 // in seconds; a later one means "never"
 )
 
-// beginWait is called when a thread has stopped before or after a system call. If it begins to wait
-// for a time of the wall clock, beginWait translates the deadline. Otherwise it returns nil.
-func beginWait(v *vdso, id int) *shiftedWait {
-	var r unix.PtraceRegs
-	if unix.PtraceGetRegs(id, &r) != nil || int64(r.Rax) != notBegun {
-		return nil
-	}
+// beginWait is called when a thread has stopped before a system call. If it begins to wait for a
+// time of the wall clock, beginWait translates the deadline. Otherwise it returns nil.
+func beginWait(v *vdso, id int, r unix.PtraceRegs) *shiftedWait {
 	// A wait that was interrupted before the tracer came continues under another number. It still
 	// has its arguments.
 	if r.Orig_rax == unix.SYS_RESTART_SYSCALL && uint32(r.Rsi)&^futexPrivate == futexWaitBitset|futexWallClock &&
