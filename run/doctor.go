@@ -79,6 +79,9 @@ func (d *Diagnosis) runtime(ctx context.Context, kind scenario.RuntimeKind, bina
 	if n, several := r.(networked); several {
 		f := Finding{Name: "network " + kind.Name, Without: "child processes have no fixed ports, and lose no packets"}
 		f.Seen, f.Err = n.DescribeNetwork()
+		if f.Err == nil && r.Lacks("loss") != nil {
+			f.Err = errors.New("only " + f.Seen)
+		}
 		d.Findings = append(d.Findings, f)
 	}
 }

@@ -116,7 +116,7 @@ func Start(
 	}
 	if err != nil {
 		n.Close()
-		return nil, err
+		return nil, withCure(err, os.Geteuid(), os.DirFS("/proc/sys"))
 	}
 	go n.Mesh.Watch(n.Mesh.Members()[0]) // the agents end together
 	return n, nil
