@@ -38,9 +38,15 @@ func formsOf(value string) []string {
 // match returns the length of the longest spelling of form with which text begins, or 0. Encoders
 // differ in which characters they escape, so each character may have any of its spellings.
 func match(text, form string) int {
+	plain := 0 // most calls end here, which is much faster
+	for ; plain < len(form) && isPlain(rune(form[plain])); plain++ {
+		if plain == len(text) || text[plain] != form[plain] {
+			return 0
+		}
+	}
 	var buffers [2][8]int
-	ends, next := append(buffers[0][:0], 0), buffers[1][:0] // of the spellings of the characters so far
-	for form != "" && len(ends) > 0 {
+	ends, next := append(buffers[0][:0], plain), buffers[1][:0] // of the spellings of the characters so far
+	for form = form[plain:]; form != "" && len(ends) > 0; {
 		var all []string
 		all, form = spellFirst(form)
 		for _, end := range ends {
@@ -114,7 +120,7 @@ const longestEscape = 8
 // languages. A text may be escaped twice, such as JSON in a line of JSON.
 func spell(character string) []string {
 	r, _ := utf8.DecodeRuneInString(character)
-	if r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
+	if isPlain(r) {
 		return []string{character}
 	}
 	escapes := append([]string{`\` + character, fmt.Sprintf("&#%d;", r)}, named[r]...)
@@ -130,6 +136,11 @@ func spell(character string) []string {
 	}
 	slices.Sort(all)
 	return slices.DeleteFunc(slices.Compact(all), func(s string) bool { return len(s) > longestEscape*len(character) })
+}
+
+// isPlain reports whether all encoders leave a character as it is.
+func isPlain(r rune) bool {
+	return r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
 }
 
 // each formats the units of a character one after the other.
