@@ -4,6 +4,7 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/clientlink"
+	"schism/internal/secrets"
 	"schism/workload"
 )
 
@@ -51,5 +52,6 @@ func (c clientRecorder) Record(e history.Event) (history.Event, error) {
 	if c.r.links != nil {
 		c.r.links.Note(e)
 	}
+	e.Error = secrets.Mask(e.Error) // a server may quote a password
 	return c.r.tally.Record(e)
 }

@@ -55,3 +55,10 @@ func (r *run) keepData(ctx context.Context) {
 		return nil
 	})
 }
+
+// maskLogs runs last, also after an error.
+func (r *run) maskLogs() {
+	if err := evidence.MaskLogs(r.dir); err != nil {
+		r.log.Printf("! the logs in %s may have passwords: %v", r.dir, err)
+	}
+}

@@ -49,6 +49,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 	if there, away := r.runtime.(cluster.Remote); away {
 		return r.runAway(ctx, there)
 	}
+	defer r.maskLogs()
 	ctx, stop := r.logWaits(ctx)
 	defer stop()
 	if v, ok := o.Progress.(Viewer); ok {

@@ -22,6 +22,7 @@ func TryOut(ctx context.Context, s *scenario.Scenario, o Options, use func([]clu
 		var stop func()
 		ctx, stop = r.logWaits(ctx)
 		defer stop()
+		defer r.maskLogs()
 	}
 	if err = r.record(ctx); err == nil && !o.Keep {
 		r.remove(ctx)
