@@ -52,6 +52,13 @@ func (c clientRecorder) Record(e history.Event) (history.Event, error) {
 	if c.r.links != nil {
 		c.r.links.Note(e)
 	}
-	e.Error = secrets.Mask(e.Error) // a server may quote a password
-	return c.r.tally.Record(e)
+	return masked{c.r.tally}.Record(e)
+}
+
+// masked hides secrets in the errors of operations: a server may quote a password.
+type masked struct{ workload.Recorder }
+
+func (m masked) Record(e history.Event) (history.Event, error) {
+	e.Error = secrets.Mask(e.Error)
+	return m.Recorder.Record(e)
 }

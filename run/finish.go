@@ -35,8 +35,9 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		return err
 	}
 	last := final.Reader{
-		System: r.s.Cluster.Options, Observer: r.watch, Health: r.health, Recorder: r.recorder.Load(), Log: r.log,
-		Report: r.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
+		System: r.s.Cluster.Options, Observer: r.watch, Health: r.health, Log: r.log,
+		Recorder: masked{r.recorder.Load()},
+		Report:   r.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
 		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
 		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Lists: r.lists(),
 		Eventual: slices.Contains(r.s.Checks, judge.Eventual), Clients: r.s.Workload.Clients / len(r.s.Nodes()),
@@ -83,7 +84,8 @@ func (r *run) end(reads health.Reads) health.End {
 		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),
 		Kind:     r.kind(), Generator: r.generator, Keys: r.tally.used(), Unused: r.kind().New(unused),
 		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size,
-		Recorder: r.recorder.Load(), Report: r.incident, Restarted: r.env.Load().Restarted, LastWords: r.lastWords,
+		Recorder: masked{r.recorder.Load()}, Report: r.incident,
+		Restarted: r.env.Load().Restarted, LastWords: r.lastWords,
 	}
 }
 

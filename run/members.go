@@ -75,7 +75,7 @@ func (r *run) settleMembers(ctx context.Context, p history.Process) (history.Pro
 		op.Model, op.Size = r.kind().Model, r.size
 		client := r.dialDirectly(node)
 		workload.Prepare(ctx, client)
-		a, err := workload.Do(r.tally, client, p, node, op, r.s.Workload.Timeout)
+		a, err := workload.Do(masked{r.tally}, client, p, node, op, r.s.Workload.Timeout)
 		if client.Close(); err != nil {
 			return p, err
 		}

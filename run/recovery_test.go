@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"errors"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -187,6 +188,9 @@ func TestRun_Outage(t *testing.T) {
 			r := outcome.Result
 			wantVerdict(t, r, c.want, "")
 			wantFirstNote(t, r, c.note)
+			if page, err := os.ReadFile(outcome.Dir.Report()); err != nil || !strings.Contains(string(page), c.note) {
+				t.Errorf("the report lacks the note: %v", err)
+			}
 			if found(r, checker.Unavailable) != (c.want == checker.Invalid) {
 				t.Errorf("found %v", r.Found())
 			}

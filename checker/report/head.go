@@ -17,6 +17,7 @@ type head struct {
 	Glyph   template.HTML
 	Heading string
 	Lede    []fragment
+	Beside  []string // the notes of the result
 	Basis   []string // what a valid verdict rests on
 	Label   string   // "Proven:"
 	Why     []string
@@ -35,6 +36,11 @@ func newHead(in Input, c timeline, stories []story) head {
 		h.vacuous(in)
 	default:
 		h.unknown(in)
+	}
+	for _, note := range in.Result.Notes {
+		if note.Kind != checker.NoteExits { // exitNote has all exits
+			h.Beside = append(h.Beside, ellipsis(plain(note.Text), 600))
+		}
 	}
 	h.Notes = notes(in)
 	if note := c.exitNote(in.Result); note != "" {

@@ -16,6 +16,9 @@ func Markdown(in Input) string {
 		writeFinding(&b, in)
 	} else {
 		fmt.Fprintf(&b, "## %s in %s\n\n", heading(in.Result), escape(systemWords(in)))
+		for _, note := range in.Result.Notes {
+			fmt.Fprintf(&b, "%s\n\n", escape(note.Text))
+		}
 		for _, why := range in.Result.Why {
 			fmt.Fprintf(&b, "%s\n\n", escape(upper(sentence(why))))
 		}
