@@ -115,3 +115,9 @@ func TestPage_ShowsEveryExit(t *testing.T) {
 			"<td>n4 exited", "<code>last words")
 	}
 }
+
+func TestPage_ShowsNotes(t *testing.T) {
+	notes := []checker.Note{{Kind: checker.NoteOutage, Text: "No write succeeded for 30 s."}}
+	in := Input{History: newTape(1).history(t), Result: &checker.Result{Verdict: checker.Valid, Notes: notes}}
+	wantIn(t, string(render(t, in)), `<p class="notice">No write succeeded for 30 s.`)
+}

@@ -278,6 +278,11 @@ func plainReasons(r *checker.Result) []string {
 // notes are warnings that a reader must know before trusting the page.
 func notes(in Input) []string {
 	var out []string
+	for _, n := range in.Result.Notes {
+		if n.Kind != checker.NoteExits { // exitNote covers all exits
+			out = append(out, sentence(ellipsis(plain(n.Text), 600)))
+		}
+	}
 	if t := in.History.Torn; t != "" {
 		out = append(out, "The history ends early: "+ellipsis(plain(t), 300)+". Operations that were pending "+
 			"then count as not answered.")
