@@ -110,7 +110,8 @@ var imports = []struct {
 		"schism/history",
 	}},
 	{"schism/run/hunt", []string{
-		"schism/internal/logline", "schism/run/internal/census", "schism/run/internal/health", "schism/run/internal/machine",
+		"schism/internal/logline", "schism/internal/logtime",
+		"schism/run/internal/census", "schism/run/internal/health", "schism/run/internal/machine",
 		"schism/run", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/checker/report", "schism/cluster",
 		"schism/configs/strictyaml", "schism/history", "schism/nemesis", "schism/systems", "schism/workload",
 	}},

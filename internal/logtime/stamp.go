@@ -23,10 +23,16 @@ const tick = 5 * time.Millisecond
 
 // Stamp notes the growth of those logs that exist now, until end is called.
 func Stamp(dir history.RunDir, nodes []string) (end func() error) {
+	return StampCopies(dir, dir, nodes, func(string) int64 { return 0 })
+}
+
+// StampCopies is Stamp for a run whose nodes log to another directory. The run gets a copy of each
+// log later, from an offset on.
+func StampCopies(dir, logs history.RunDir, nodes []string, offset func(node string) int64) (end func() error) {
 	s := &stamper{start: time.Now()}
 	for _, node := range nodes {
-		if file, err := os.Open(dir.NodeLog(node)); err == nil {
-			s.logs = append(s.logs, &growing{node: node, file: file})
+		if file, err := os.Open(logs.NodeLog(node)); err == nil {
+			s.logs = append(s.logs, &growing{node: node, file: file, offset: offset(node)})
 		}
 	}
 	if len(s.logs) == 0 {
@@ -50,9 +56,10 @@ type stamper struct {
 }
 
 type growing struct {
-	node string
-	file *os.File
-	size int64
+	node   string
+	file   *os.File
+	offset int64
+	size   int64 // from offset on
 }
 
 func (s *stamper) write(path string, stop <-chan struct{}) error {
@@ -74,8 +81,8 @@ func (s *stamper) write(path string, stop <-chan struct{}) error {
 
 func (s *stamper) look(out *bufio.Writer) {
 	for _, l := range s.logs {
-		if size, err := l.file.Seek(0, io.SeekEnd); err == nil && size > l.size {
-			l.size = size
+		if size, err := l.file.Seek(0, io.SeekEnd); err == nil && size-l.offset > l.size {
+			l.size = size - l.offset
 			now := s.start.Round(0).Add(time.Since(s.start)) // the wall clock may jump
 			fmt.Fprintln(out, now.UnixMicro(), l.size, l.node)
 		}

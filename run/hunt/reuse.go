@@ -11,6 +11,8 @@ import (
 	"sync"
 
 	"schism/cluster"
+	"schism/history"
+	"schism/internal/logtime"
 	"schism/scenario"
 )
 
@@ -23,6 +25,8 @@ type reuse struct {
 	dir     string          // for what the cluster writes; each run gets its part of that
 	cluster cluster.Cluster // nil before the first run
 	runs    int             // that have used the cluster
+	// endStamps ends the notes on when the logs of the current run grew; nil between runs.
+	endStamps func() error
 
 	mu   sync.Mutex // guards the rest
 	spec cluster.Spec
@@ -62,6 +66,8 @@ func (r *reuse) start(ctx context.Context, on cluster.Runtime, spec cluster.Spec
 		r.cluster = started
 	}
 	r.runs++
+	r.endStamps = logtime.StampCopies(history.RunDir(spec.Dir), history.RunDir(r.dir), spec.Nodes,
+		func(node string) int64 { return seen[history.RunDir("").NodeLog(node)] })
 	return r.cluster, nil
 }
 
@@ -74,14 +80,21 @@ func (r *reuse) current() cluster.Spec {
 // end removes the cluster.
 func (r *reuse) end(ctx context.Context) (err error) {
 	if r.cluster != nil {
-		err = r.cluster.Close(ctx)
+		err = errors.Join(r.stopStamps(), r.cluster.Close(ctx))
 		r.cluster, r.runs = nil, 0
 	}
 	return errors.Join(err, os.RemoveAll(r.dir))
 }
 
 // giveBack ends a run's use of the cluster. The run has the logs then.
-func (r *reuse) giveBack(context.Context) error { return r.copyLogs() }
+func (r *reuse) giveBack(context.Context) error { return errors.Join(r.stopStamps(), r.copyLogs()) }
+
+func (r *reuse) stopStamps() (err error) {
+	if r.endStamps != nil {
+		err, r.endStamps = r.endStamps(), nil
+	}
+	return err
+}
 
 // lingers reports whether a scenario has a fault of disks or clocks. Such a fault can make a node
 // exit much later. The history of the next run would not show the cause, so the cluster must go.

@@ -15,6 +15,7 @@ import (
 	"schism/checker"
 	"schism/cluster"
 	"schism/cluster/clustertest"
+	"schism/internal/logtime"
 	"schism/internal/testenv"
 	"schism/run"
 	"schism/scenario"
@@ -79,6 +80,10 @@ nemesis: [{at: 100ms, for: 100ms, %s: n1}]
 		}
 		if n := strings.Count(string(log), "msg=started"); n != want.started {
 			t.Errorf("run %d: n1 started %d times, want %d:\n%s", round, n, want.started, log)
+		}
+		stamps, _ := os.ReadFile(filepath.Join(string(outcome.Dir), logtime.File))
+		if len(log) > 0 && !bytes.Contains(stamps, []byte(" n1\n")) {
+			t.Errorf("run %d: the lines of n1 have no times, so its report lacks them: %s", round, stamps)
 		}
 	}
 	if err := on.end(t.Context()); err != nil || exists(on.dir) {
