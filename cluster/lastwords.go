@@ -76,6 +76,7 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	if err != nil {
 		return ""
 	}
+	text = []byte(logline.WithoutColours(string(text)))
 	if line := denied().Find(text[max(0, len(text)-afterDenial):]); line != nil {
 		return string(line)
 	}

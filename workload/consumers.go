@@ -91,6 +91,7 @@ func (g *consumers) Done(op Op, a Answer) {
 	next, _ := history.Whole(a.Found)
 	if records, _ := history.SplitRecords(a.Value); len(records) > 0 {
 		next = records[len(records)-1].Offset + 1
+		p.acked = max(p.acked, next-1) // a record that a consumer got must stay, too
 	}
 	if p.ended {
 		p.last = max(p.last, next)

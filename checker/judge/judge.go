@@ -56,7 +56,7 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 	r.Verdict = compose(h, r)
 	forgiven := *r
 	forgiven.Checks = p.Expect.forgives(r.Checks)
-	r.Stats = statsOf(h)
+	r.Stats, r.Tested = statsOf(h), h.Tested()
 	r.Stats.CheckedIn = time.Since(began).Seconds()
 	r.Versions = checker.Versions{Schism: Version(), Go: runtime.Version(), Format: history.Format}
 	if p.Whole {
