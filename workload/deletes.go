@@ -8,7 +8,8 @@ import (
 )
 
 // deletes generates keys that are written once and deleted once. A read of nil then has only two
-// explanations, which keeps the check fast. A fourth of the reads go to any key of the past.
+// explanations, which keeps the check fast. A fourth of the reads go to any key of the past. A
+// fourth of the keys are never deleted, because a delete hides that a key was lost.
 type deletes struct {
 	keyed
 	Options
@@ -41,7 +42,8 @@ func (g *deletes) Next(r *rand.Rand) Op {
 
 func (g *deletes) Done(op Op, a Answer) {
 	failed := a.Kind == history.Fail
-	if op.F == history.Write && !failed || op.F == history.Delete && failed {
+	n, _ := history.Whole(op.Value) // a write has one
+	if op.F == history.Write && !failed && n%4 != 0 || op.F == history.Delete && failed {
 		g.written = append(g.written, op.Key)
 	}
 }
