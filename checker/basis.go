@@ -17,6 +17,8 @@ type Basis struct {
 	// Unwritten counts the writes that were sent after the last fault, if the system served none of
 	// them.
 	Unwritten int `json:"unwritten,omitempty"`
+	// Uncovered says which gross failures the checks of the run allow, in one sentence each.
+	Uncovered []string `json:"uncovered,omitempty"`
 
 	Load *Load     `json:"load,omitempty"` // nil: the workload has no rate
 	Late []Overrun `json:"late,omitempty"` // faults that struck late, the worst first
@@ -37,7 +39,7 @@ type Overrun struct {
 	Actual  float64 `json:"actual"`
 }
 
-// Sentences returns the basis in at most five sentences. It returns none for nil.
+// Sentences returns the basis in a few sentences. It returns none for nil.
 func (b *Basis) Sentences() (all []string) {
 	if b == nil {
 		return nil
@@ -73,7 +75,7 @@ func (b *Basis) Sentences() (all []string) {
 		say("%s lasted at least ten times as long as planned: %s was over after %s instead of %s.",
 			ShowCount(len(b.Long), "fault"), o.Fault, showSeconds(o.Actual), showSeconds(o.Planned))
 	}
-	return all
+	return append(all, b.Uncovered...)
 }
 
 func showSeconds(s float64) string {

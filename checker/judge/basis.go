@@ -81,6 +81,9 @@ func (p Plan) basis(h *history.History) (*checker.Basis, []checker.Worth) {
 		}
 	}
 	b.Sent, b.Answered, b.Load = len(sent), len(answered), p.Pace.load(h, rates)
+	if p.Whole {
+		b.Uncovered = p.uncovered(h)
+	}
 	if b.Faults > 0 {
 		b.Unwritten = unwritten(h, over)
 	}

@@ -16,9 +16,11 @@ import (
 	"schism/checker/nodes"
 	"schism/checker/session"
 	"schism/checker/staleness"
+	"schism/checker/txn"
 	"schism/history"
 	"schism/internal/models/eventual"
 	"schism/internal/models/sequential"
+	"schism/internal/models/settled"
 )
 
 // Promise is what a system must guarantee. It contains everything that a check can depend on.
@@ -30,6 +32,28 @@ type Promise struct {
 
 // lists says whether the keys are lists, not registers.
 func (p Promise) lists() bool { return p.Model.Name == history.ModelAppend }
+
+// settles adds to a check that allows stale reads that they must end. The writes of a register keep
+// this order.
+func (p Promise) settles(c checker.Checker, order txn.Order) settled.Promise {
+	return settled.Promise{Checker: c, Model: p.Model.Name, Order: order}
+}
+
+// orders is settles for a check that only compares the order or the age of values.
+func (p Promise) orders(c checker.Checker, order txn.Order) checker.Checker {
+	s := p.settles(c, order)
+	s.Lax = true
+	return s
+}
+
+// isolation returns the check of an isolation level, which has the name of that level.
+func isolation(p Promise, l checker.Limits) checker.Checker {
+	c := p.Model.New(l)
+	if level, err := txn.ParseIsolation(c.Name()); err == nil && level.Level().Order != txn.RealTime {
+		return p.settles(c, level.Level().Order)
+	}
+	return c
+}
 
 // CheckKind is one check that a scenario or `schism check --checks` can name.
 type CheckKind struct {
@@ -60,7 +84,7 @@ func Checks() []CheckKind {
 			New: byModel, Models: modelsOf(Linearizable), Live: true,
 		}, {
 			Name: Isolation, About: "transactions satisfy the isolation level of the scenario",
-			New: byModel, Models: modelsOf(Isolation), Live: true,
+			New: isolation, Models: modelsOf(Isolation), Live: true,
 		}, {
 			Name: Delivery, About: "every acknowledged message is delivered at least once, and only sent ones are",
 			New: byModel, Models: modelsOf(Delivery), // a missing message may still come out, so it is not Live
@@ -69,7 +93,7 @@ func Checks() []CheckKind {
 			New: byModel, Models: modelsOf(Offsets), Live: true,
 		}, {
 			Name: "final-reads", About: "at the end all nodes have the same state, and no acknowledged write is lost",
-			New: func(Promise, checker.Limits) checker.Checker { return nodes.FinalReads{} },
+			New: func(p Promise, _ checker.Limits) checker.Checker { return p.settles(nodes.FinalReads{}, txn.RealTime) },
 		}, {
 			Name: "one-leader", About: "no two nodes acknowledge writes as leaders of the same term",
 			New: func(Promise, checker.Limits) checker.Checker { return nodes.OneLeader{} },
@@ -87,7 +111,7 @@ func Checks() []CheckKind {
 			About: "each client sees a consistent session: read your writes, monotonic reads and writes, writes " +
 				"follow reads",
 			New: func(p Promise, l checker.Limits) checker.Checker {
-				return session.Sessions{Limits: l, Lists: p.lists()}
+				return p.orders(session.Sessions{Limits: l, Lists: p.lists()}, txn.SessionOrder)
 			},
 			Models: simple, Asked: true, Live: true,
 		}, {
@@ -95,13 +119,13 @@ func Checks() []CheckKind {
 			About: "stale reads stay within the limit of the scenario, in time and in versions; without a limit " +
 				"staleness is only measured",
 			New: func(p Promise, l checker.Limits) checker.Checker {
-				return staleness.Checker{Limits: p.Staleness, Bounds: l, Lists: p.lists()}
+				return p.orders(staleness.Checker{Limits: p.Staleness, Bounds: l, Lists: p.lists()}, txn.RealTime)
 			},
 			Models: simple, Asked: true,
 		}, {
 			Name:   "ordered-sequential",
 			About:  "writes are linearizable; reads may be stale but never go back, as in ZooKeeper",
-			New:    func(_ Promise, l checker.Limits) checker.Checker { return sequential.Check(l) },
+			New:    func(p Promise, l checker.Limits) checker.Checker { return p.settles(sequential.Check(l), txn.RealTime) },
 			Models: []string{history.ModelCASRegister, history.ModelRegister}, Asked: true,
 		}, {
 			Name: Eventual, About: "reads may show anything, but the final ones agree and have every acknowledged add",

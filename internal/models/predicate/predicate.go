@@ -39,7 +39,7 @@ func (c check) Check(ctx context.Context, h *history.History) checker.Check {
 		return checker.Check{Name: c.Name(), Message: "The history cannot be judged: " + err.Error() + "."}
 	}
 	level := c.level
-	if level == txn.RepeatableRead { // it allows phantoms, and these reads can miss nothing else
+	if level == txn.RepeatableRead { // it allows phantoms, and noteVanished finds all else that reads can miss
 		level = txn.ReadCommitted
 	}
 	result := txn.RWRegister{Limits: c.limits, Isolation: level}.Check(ctx, registers)
@@ -55,19 +55,24 @@ func (c check) Check(ctx context.Context, h *history.History) checker.Check {
 	if result.Verdict == checker.Valid && t.shown == 0 {
 		result.Verdict, result.Message = checker.Vacuous, "No read returned a row."
 	}
+	add := func(a *checker.Anomaly, message string) {
+		a.Faults = checker.FaultsAt(h, h.Operation(a.Focus))
+		result.Verdict, result.Message, result.Anomalies = checker.Invalid, message, append(result.Anomalies, *a)
+	}
 	if result.Figures["keys"] = float64(len(t.rows)); t.twice != nil {
-		t.twice.Faults = checker.FaultsAt(h, h.Operation(t.twice.Focus))
-		result.Verdict, result.Message = checker.Invalid, "A read returned one row twice."
-		result.Anomalies = append(result.Anomalies, *t.twice)
+		add(t.twice, "A read returned one row twice.")
+	}
+	if t.vanished != nil && c.level == txn.RepeatableRead {
+		add(t.vanished, "A transaction did not find a row again that it had read.")
 	}
 	return result
 }
 
 // table knows the rows of a history.
 type table struct {
-	rows         map[string][]history.Value // by condition: those that may have been inserted
-	reads, shown int                        // rows that reads depend on, and that they returned
-	twice        *checker.Anomaly
+	rows            map[string][]history.Value // by condition: those that may have been inserted
+	reads, shown    int                        // rows that reads depend on, and that they returned
+	twice, vanished *checker.Anomaly
 }
 
 // present is the value of a row's register once the row is there.
@@ -118,7 +123,7 @@ func (t *table) translate(o *history.Operation) error {
 		return err
 	}
 	var all []history.Access
-	for _, a := range parts {
+	for i, a := range parts {
 		switch {
 		case a.Kind == history.Writes:
 			return fmt.Errorf("a transaction writes to %s, but it can only read and append", checker.ShowKey(a.Register))
@@ -128,6 +133,7 @@ func (t *table) translate(o *history.Operation) error {
 			if all, err = t.read(all, o, a); err != nil {
 				return err
 			}
+			t.noteVanished(o, parts[:i], a)
 		}
 	}
 	o.Input = history.JoinTxn(all) // the values of its reads do not count
@@ -163,6 +169,28 @@ func (t *table) read(all []history.Access, o *history.Operation, a history.Acces
 		}
 	}
 	return all, nil
+}
+
+// noteVanished finds a row that a read lacks, although an earlier read of its transaction has it.
+func (t *table) noteVanished(o *history.Operation, earlier []history.Access, read history.Access) {
+	for _, before := range earlier {
+		if t.vanished != nil || before.Kind != history.Reads || before.Register != read.Register {
+			continue
+		}
+		rows, _ := history.SplitList(before.Value) // read has parsed both
+		now, _ := history.SplitList(read.Value)
+		at := slices.IndexFunc(rows, func(row history.Value) bool {
+			return !slices.ContainsFunc(now, func(other history.Value) bool { return string(other) == string(row) })
+		})
+		if at >= 0 {
+			t.vanished = &checker.Anomaly{Name: checker.Internal, Key: read.Register, Ops: []int64{o.Call}, Focus: o.Call,
+				Message: fmt.Sprintf("%s: client %v's transaction at %s read %s = %s, and then %s, without the row %s.",
+					checker.KindOf(checker.Internal).Title, o.Process, checker.ShowTime(o.CallTime),
+					checker.ShowKey(read.Register), checker.ShowValue(before.Value), checker.ShowValue(read.Value),
+					checker.ShowValue(rows[at])),
+				Proof: "a row that a transaction has read does not change until it ends; only new rows may appear."}
+		}
+	}
 }
 
 // inserts counts the inserts of a row, if a read has shown it again.
