@@ -46,6 +46,9 @@ func (g *Mutex) Next(r *rand.Rand) Op {
 	return Op{F: f, Key: key, Value: owner}
 }
 
+// Rest returns an acquire by a new owner. At the end of a run it shows whether the lock is held.
+func (g *Mutex) Rest(key string) Op { return Op{F: history.Acquire, Key: key, Value: g.names.value()} }
+
 // Done remembers the owner of the lock. Possible owners are remembered too, because the lock would
 // stay blocked forever without their release. If a rejected acquire returned an owner, it is
 // released next.

@@ -55,6 +55,9 @@ type Reader struct {
 	Timeout   time.Duration // of one operation
 	ValueSize int
 	Eventual  bool // the system only promises that its nodes agree at the end
+	// Complete reports whether the answer to a read of a key has every acknowledged write. It is nil
+	// if the system promises that of every read, so that there is nothing to wait for.
+	Complete func(key string, answer history.Value) bool
 
 	Lists
 
@@ -93,7 +96,9 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	left := func() time.Duration { return max(time.Until(limit), r.Limit) }
 	system, shows := r.System.(systems.State)
 	if !shows {
-		r.readyAgain(alive)
+		if r.readyAgain(alive); r.Troubled {
+			r.Complete = nil // the nodes that have the writes may be those that are missing
+		}
 		if !r.settled(alive, left()) {
 			return nil
 		}
@@ -115,12 +120,12 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 		if err != nil {
 			return nil, err
 		}
-		if r.Eventual || !r.Observer.Layout.Serves(leader) {
+		if r.Eventual || r.Complete != nil && !r.Troubled || !r.Observer.Layout.Serves(leader) {
 			return r.serving(), nil
 		}
 		return []string{leader}, nil
 	})
-	if r.Kind.Drains { // the states of the nodes do not show what is lost
+	if r.Kind.Drains || !r.Troubled { // the states show neither lost messages nor that clients are served
 		r.notLookedAt(missing)
 	}
 	return err

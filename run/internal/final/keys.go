@@ -3,6 +3,7 @@ package final
 import (
 	"context"
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -55,6 +56,7 @@ func (l *looker) readKeys(ctx context.Context) (read int, missing string, err er
 	}
 	group.Wait()
 	for _, helper := range helpers {
+		maps.Copy(l.shown, helper.shown)
 		for node, keys := range helper.late {
 			l.late[node] = append(l.late[node], keys...)
 		}
@@ -64,9 +66,9 @@ func (l *looker) readKeys(ctx context.Context) (read int, missing string, err er
 
 // lookers returns how many may read side by side. That is one if later reads depend on theirs.
 func (r *Reader) lookers() int {
-	_, consumes := r.Generator.(workload.Consumer)
+	_, resumes := r.Generator.(resumer)
 	_, delivers := r.Generator.(workload.Deliverer)
-	if consumes || delivers || r.Kind.Drains || r.Eventual {
+	if resumes || delivers || r.Kind.Drains || r.Eventual {
 		return 1
 	}
 	return min(r.Clients, mostLookers)

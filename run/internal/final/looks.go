@@ -1,7 +1,6 @@
 package final
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -25,7 +24,7 @@ import (
 func (r *Reader) finalLooks(
 	ctx context.Context, process history.Process, through func(context.Context) ([]string, error),
 ) (looks history.Looks, missing string, err error) {
-	if r.Kind.Look == nil {
+	if _, resumes := r.Generator.(resumer); r.Kind.Look == nil && !resumes {
 		return looks, "", nil
 	}
 	r.Free = process
@@ -39,18 +38,24 @@ func (r *Reader) finalLooks(
 	if err = l.rejoin(ctx); err != nil {
 		return looks, "", err
 	}
-	if missing, err = l.awaitMessages(ctx); err != nil || missing != "" || ctx.Err() != nil {
-		looks.Read -= len(l.lacking())
+	lacking, missing, err := l.await(ctx)
+	if err != nil || missing != "" || ctx.Err() != nil {
+		looks.Read -= len(lacking)
 		return looks, missing, err
 	}
-	if _, reads := r.Generator.(workload.Consumer); reads || r.Eventual {
-		l.final = true
-		for _, key := range r.Keys {
-			if missing, err = l.read(ctx, key); err != nil || missing != "" {
-				return looks, missing, err
-			}
+	_, consumes := r.Generator.(workload.Consumer)
+	if consumes || r.Eventual {
+		lacking = r.Keys
+	} else if r.Kind.Drains {
+		lacking = nil // its last read has found the queue empty
+	}
+	l.final = true
+	for _, key := range lacking {
+		if missing, err = l.read(ctx, key); err != nil || missing != "" {
+			return looks, missing, err
 		}
 	}
+	l.final = consumes || r.Eventual // else a late node has had no time to settle
 	for _, node := range slices.Sorted(maps.Keys(l.late)) {
 		if missing, err = l.lookLate(ctx, node); err != nil || missing != "" {
 			return looks, missing, err
@@ -58,6 +63,9 @@ func (r *Reader) finalLooks(
 	}
 	return looks, "", nil
 }
+
+// resumer is a Generator whose final looks depend on its state, such as a workload.Consumer.
+type resumer interface{ Rest(key string) workload.Op }
 
 // looker makes the final looks.
 type looker struct {
@@ -70,16 +78,18 @@ type looker struct {
 	progress time.Time                  // when something new came last
 	heard    map[string]bool            // the nodes that have answered in time, if only with a refusal
 	late     map[string][]string        // by node, the keys that another node has read, and it may read later
-	// shown has the last value of each key at each node, if the system only promises to agree at the
-	// end.
+	// shown has the last value of each key at each node, if reads may lag.
 	shown map[string]map[string]history.Value
-	final bool // the waiting is over: what a read lacks now is lost
+	// reached has, by log and node, the offset of the last record that the node has shown, or -1.
+	reached map[string]map[string]int64
+	final   bool // the waiting is over: what a read lacks now is lost
 }
 
 func (r *Reader) newLooker(through func(context.Context) ([]string, error)) *looker {
 	return &looker{Reader: r, through: through, clients: make(map[string]workload.Client),
 		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string),
-		failures: make(map[string]uint), shown: make(map[string]map[string]history.Value), timeout: r.Timeout}
+		failures: make(map[string]uint), shown: make(map[string]map[string]history.Value), timeout: r.Timeout,
+		reached: make(map[string]map[string]int64)}
 }
 
 func (l *looker) close() {
@@ -99,26 +109,6 @@ func (l *looker) read(ctx context.Context, key string) (missing string, err erro
 		l.Log.Printf("%s", missing)
 	}
 	return missing, nil
-}
-
-// awaitMessages reads the queues in turn that still lack messages, until nothing new has come out
-// of any for Limit. Then the messages are lost, which the checker proves.
-func (l *looker) awaitMessages(ctx context.Context) (missing string, err error) {
-	for news := time.Now(); len(l.lacking()) > 0 && wait.For(ctx, finalPoll); {
-		waiting.Seen(ctx, fmt.Sprintf("messages have yet to come out of %v", l.lacking()))
-		seen, last := len(l.seen), time.Since(news) > l.Limit
-		for _, key := range l.lacking() {
-			if missing, err = l.read(ctx, key); err != nil || missing != "" {
-				return missing, err
-			}
-		}
-		if len(l.seen) > seen {
-			news = time.Now()
-		} else if last {
-			break
-		}
-	}
-	return "", nil
 }
 
 // look reads one key. A key whose reads remove what they return is read until nothing is left.
@@ -211,7 +201,7 @@ func (l *looker) lookLate(ctx context.Context, node string) (missing string, err
 
 // rejoin reads the late nodes before the wait for all nodes to agree, which needs their values.
 func (l *looker) rejoin(ctx context.Context) error {
-	if !l.Eventual {
+	if !l.mayLag() {
 		return nil
 	}
 	for _, node := range slices.Sorted(maps.Keys(l.late)) {
@@ -224,40 +214,6 @@ func (l *looker) rejoin(ctx context.Context) error {
 	return nil
 }
 
-// lacking returns the keys out of which messages must still come, or on which the nodes have yet to
-// agree.
-func (l *looker) lacking() []string {
-	d, delivers := l.Generator.(workload.Deliverer)
-	return slices.DeleteFunc(slices.Clone(l.Keys), func(key string) bool {
-		return (!delivers || d.Undelivered(key) == 0) && l.agreed(key)
-	})
-}
-
-// agreed reports whether all nodes have shown the same value of a key, with every acknowledged
-// change. The elements of a list may have any order.
-func (l *looker) agreed(key string) bool {
-	values := make(map[string]bool)
-	for _, v := range l.shown[key] {
-		if c, ok := l.Generator.(workload.Converger); ok && !c.Complete(key, v) {
-			return false
-		}
-		if elements, err := history.SplitList(v); err == nil {
-			slices.SortFunc(elements, func(a, b history.Value) int { return bytes.Compare(a, b) })
-			v = history.Encode(slices.CompactFunc(elements, func(a, b history.Value) bool { return bytes.Equal(a, b) }))
-		}
-		values[string(v)] = true
-	}
-	return len(values) < 2
-}
-
-// noteShown keeps the value that a node has shown. A new one is progress.
-func (l *looker) noteShown(node, key string, v history.Value) {
-	if l.shown[key] == nil {
-		l.shown[key] = make(map[string]history.Value)
-	}
-	l.shown[key][node], l.seen[node+" "+key+" "+history.Text(v)] = v, true
-}
-
 // finalLook reads a key through a node. took does not count the start of a new client.
 //
 // A client is replaced after 1, 2, 4, 8 failures and so on. Its connection may be broken, but a
@@ -267,16 +223,16 @@ func (l *looker) finalLook(ctx context.Context, node, key string) (a workload.An
 		l.clients[node] = l.Dial(node)
 	}
 	workload.Prepare(ctx, l.clients[node])
-	op := l.Kind.Look(key)
-	if c, ok := l.Generator.(workload.Consumer); ok {
-		op = c.Rest(key)
-	}
+	op := l.next(node, key)
 	if op.Model, op.Size = l.Kind.Model, l.ValueSize; l.final {
 		op.Name = history.Final
 	}
 	began, process := time.Now(), l.newProcess()
 	a, err = workload.Do(l.Recorder, l.clients[node], process, node, op, l.timeout)
 	took = time.Since(began)
+	if a.Error == history.Mismatch {
+		a.Kind = history.OK // the node has shown that a lock is held
+	}
 	l.heard[node] = l.heard[node] || a.Kind == history.OK || took < l.timeout
 	l.mu.Lock()
 	l.note(process, node, a.Kind)
@@ -285,7 +241,9 @@ func (l *looker) finalLook(ctx context.Context, node, key string) (a workload.An
 	if d, ok := l.Generator.(workload.Deliverer); ok {
 		d.Done(op, a)
 	}
-	if a.Kind == history.OK && l.Eventual {
+	if _, consumes := l.Generator.(workload.Consumer); consumes {
+		l.noteRecords(node, key, a)
+	} else if a.Kind == history.OK && l.mayLag() {
 		l.noteShown(node, key, a.Value)
 	}
 	if a.Kind == history.OK {

@@ -25,7 +25,7 @@ const (
 	NodeOldValues  Failure = "node-old-values" // the same at the last node only
 	AppliesTwice   Failure = "applies-twice"   // each write again, after the next one to its key
 	AppliesRefused Failure = "applies-refused" // every third write is applied and refused
-	WrongKey       Failure = "wrong-key"       // every third write goes to the key of an earlier one
+	WrongKey       Failure = "wrong-key"       // every third write goes to the first key
 	Invents        Failure = "invents"         // every third write is followed by one that no client sent
 	StopsServing   Failure = "stops-serving"
 )
@@ -91,7 +91,7 @@ func (c *Cluster) revert(keys []string, to data) {
 // serve answers an operation at a node that reaches the leader.
 func (c *Cluster) serve(node string, op workload.Op) workload.Answer {
 	b, last := &c.broken, node == c.lastNode()
-	reads := op.F == history.Txn || history.TraitsOf(op.F).Shows
+	reads := op.F == history.Txn || history.TraitsOf(op.F).Shows || op.Model == history.ModelMutex
 	switch f := b.failure; {
 	case f == StopsServing:
 		return workload.Answer{Kind: history.Fail, Error: "out of service"}
@@ -99,7 +99,7 @@ func (c *Cluster) serve(node string, op workload.Op) workload.Answer {
 		a, writes := c.try(b.old, op)
 		b.old.set(writes)
 		return a
-	case reads && (f == OldValues || f == Lags || f == NodeOldValues && last):
+	case f == Lags && !history.Changes(op.F, op.Value), reads && (f == OldValues || f == NodeOldValues && last):
 		if op.F == history.Txn {
 			c.commit(op)
 		}
@@ -152,12 +152,11 @@ func (c *Cluster) commit(op workload.Op) workload.Answer {
 	return a
 }
 
-// misplace answers as if an operation had written its key, and executes it on the key before that
-// one in the alphabet, or else on the last one.
+// misplace answers as if an operation had written its key, and executes it on the first key in the
+// alphabet.
 func (c *Cluster) misplace(op workload.Op, key string) workload.Answer {
 	a, _ := c.try(c.nodes[c.leader].data, op)
-	keys := slices.Sorted(maps.Keys(c.broken.last))
-	other := keys[(slices.Index(keys, key)+len(keys)-1)%len(keys)]
+	other := slices.Min(slices.Collect(maps.Keys(c.broken.last)))
 	if op.Key = other; op.F == history.Txn {
 		parts, _ := history.SplitTxn(op.Value)
 		for i := range parts {
