@@ -11,7 +11,9 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 
 	"gopkg.in/yaml.v3"
 
@@ -34,6 +36,62 @@ func Check(ctx context.Context, dir history.RunDir) (*checker.Result, error) {
 	}
 	return judged.result, judged.write(ctx)
 }
+
+// settling is a Checker that allows stale reads, but not for ever.
+type settling interface {
+	checker.Checker
+	Complete(*history.History) func(key string, answer history.Value) bool
+}
+
+// complete returns final.Reader.Complete. It asks the checks themselves, so that a run waits for
+// exactly what they will miss. The wait takes minutes, so a run that has its anomaly leaves it out.
+func (r *run) complete(ctx context.Context) func(key string, answer history.Value) bool {
+	var checks []settling
+	for _, c := range r.s.Plan().Checkers {
+		if s, ok := c.(settling); ok {
+			checks = append(checks, s)
+		} else if c.Name() == r.s.Model().New(judge.Limits()).Name() {
+			return nil // the check of the model allows no stale read
+		}
+	}
+	if len(checks) == 0 || r.kind().Drains || r.halted.Load() {
+		return nil
+	}
+	tests := sync.OnceValue(func() (all []func(string, history.Value) bool) {
+		h, err := loadHistory(r.dir)
+		if err != nil {
+			return nil // judgeRun reports it
+		}
+		for _, c := range checks {
+			if r.hasExpected(ctx, c, h) {
+				return nil
+			}
+			all = append(all, c.Complete(h))
+		}
+		return all
+	})
+	return func(key string, answer history.Value) bool {
+		for _, complete := range tests() {
+			if !complete(key, answer) {
+				return false
+			}
+		}
+		return true
+	}
+}
+
+// hasExpected reports whether a check finds all anomalies that the scenario expects.
+func (r *run) hasExpected(ctx context.Context, c checker.Checker, h *history.History) bool {
+	want := r.s.Expect.Anomalies
+	if len(want) == 0 {
+		return false
+	}
+	result := checker.Result{Anomalies: checker.Guarded(ctx, c, h).Anomalies}
+	return !slices.ContainsFunc(want, func(name string) bool { return !slices.Contains(result.Found(), name) })
+}
+
+// writePage is a variable for a test with hundreds of runs.
+var writePage = report.Write
 
 // judgedRun has a verdict that is not written yet.
 type judgedRun struct {
@@ -180,7 +238,7 @@ func writeReport(dir history.RunDir, s *scenario.Scenario, h *history.History, r
 		}
 	}
 	var page bytes.Buffer
-	err = report.Write(&page, in)
+	err = writePage(&page, in)
 	if err == nil {
 		err = writeFile(dir.Report(), page.Bytes())
 	}

@@ -41,6 +41,7 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
 		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Lists: r.lists(),
 		Eventual: slices.Contains(r.s.Checks, judge.Eventual), Clients: r.s.Workload.Clients / len(r.s.Nodes()),
+		Complete: r.complete(ctx),
 	}
 	if err = last.Read(ctx, process); err == nil {
 		last.ReadLists(ctx)
