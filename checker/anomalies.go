@@ -149,12 +149,13 @@ the log.`,
 		},
 		{
 			Name: Diverged, Title: "Diverged",
-			About:       "the final reads of a counter or a set differ",
+			About:       "the final reads of the nodes differ",
 			Heading:     "The nodes disagree",
 			Conclusion:  "The final reads differ.",
 			Contradicts: Nothing,
-			More: `The system only promises to agree at the end, but it did not, although all faults were over and it had
-time. Typical cause: a node passes on each change only once, and a fault lost it. Found by the check eventual.`,
+			More: `The system may answer with old values, but its nodes must agree at the end. They did not, although all
+faults were over and they had time. Typical cause: a node passes on each change only once, and a fault lost it. Found
+by each check that allows stale reads.`,
 		},
 		{
 			Name: DuplicateApply, Title: "Duplicate apply",
