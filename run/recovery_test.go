@@ -98,6 +98,8 @@ func TestRun_Recovery(t *testing.T) {
 		"writes depend on each node": {set: []string{plain, asked, failover}, want: checker.Valid, end: 4 * time.Second},
 		"writes depend on a slow node": {set: []string{plain, asked, failover, defects("deposed-late, leader-only")},
 			want: checker.Valid},
+		"a key has three replicas among five nodes": {want: checker.Valid,
+			set: []string{plain, asked, failover, defects("three-replicas"), "cluster.nodes=5"}},
 		"writes always need one node": {set: []string{plain, asked, failover, defects("no-failover")}, want: checker.Valid},
 		"a node serves no more": {set: []string{plain, asked, defects("deposed-astray")}, want: checker.Invalid,
 			why: "No recovery: n1 still does not serve 2m0s after the last fault: its reads fail (no leader)"},

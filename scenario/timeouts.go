@@ -12,8 +12,8 @@ import (
 type Timeouts struct {
 	// Election is how long the nodes wait for their leader before they choose another one.
 	Election time.Duration `yaml:"election,omitempty"`
-	// Failover is how long writes stop when the leader fails. It says that any majority of the nodes
-	// must serve.
+	// Failover is how long writes stop when the leader fails. It says that the system can spare any
+	// one node.
 	Failover time.Duration `yaml:"failover,omitempty"`
 	// Slowest is the longest time after which a node gives up, tries again, or drops another node.
 	Slowest time.Duration `yaml:"slowest,omitempty"`

@@ -50,6 +50,9 @@ func outage(k *timeline) (*checker.Anomaly, string) {
 		if g.length() <= limit || len(s.servedIn(interval{0, g.from + 1})) == 0 || !k.askedAll(g, waiting) {
 			continue
 		}
+		if k.away(g.from) > 1 { // a failover shows that it can spare one node, and a key may have three replicas
+			continue
+		}
 		text := describeOutage(g, what, waiting)
 		if why := k.excuseOutage(g, limit, ops, waiting); why != "" {
 			doubt = fmt.Sprintf("Outage: %s. The system may not be to blame: %s.", text, why)
@@ -158,6 +161,12 @@ func waitingIn(ops []history.Operation, w interval) (waiting []history.Operation
 		}
 	}
 	return waiting
+}
+
+// away returns how many members are outside of the majority at a time.
+func (k *timeline) away(t time.Duration) int {
+	members := slices.Clone(k.h.Members(t).Or(k.reach.nodes).Nodes)
+	return len(slices.DeleteFunc(members, func(node string) bool { return k.reach.at(t).hasMajority[node] }))
 }
 
 // askedAll reports whether clients asked each node of the majority in the second half of a gap.

@@ -42,6 +42,7 @@ func TestOutage(t *testing.T) {
 		"a node is cut off":   {before + "1 cut n1\n" + refused + "26 heal\n" + after, checker.Invalid, true},
 		"a node is half cut":  {before + "1 link n1 n2\n" + refused + "26 heal\n" + after, checker.Valid, false},
 		"clients are cut off": {before + "1 hold n1\n" + refused + "26 heal\n" + after, checker.Valid, false},
+		"two nodes are away":  {before + "1 kill n1\n1 kill n2\n" + refused, checker.Valid, true},
 		"n1 is never asked":   {before + refused + after, checker.Valid, true},
 		"nothing ever worked": {"1 kill n1\n" + refused + "26 heal", checker.Valid, true},
 		"the machine stood":   {before + "1 kill n1\n" + refused + "25.9 stall 8\n26 heal", checker.Unknown, true},

@@ -1,5 +1,7 @@
 package hunt
 
+import "fmt"
+
 // A follower that is stuck looks healthy from outside: it names the leader, and forwards or refuses
 // requests as the others do. It shows only when a write needs it. The check recovery makes sure of
 // that at the end of a run, but a later fault may repair the follower before then.
@@ -26,11 +28,22 @@ func (e *episode) rely() []string {
 	return []string{during(e.fault(otherFollower, same), written...), e.recovery(unnoticed)}
 }
 
-// demandWrite returns the step that waits for a write while a minority is away. It is an anomaly if
+// demandWrite returns the step that waits for a write while one node is away. It is an anomaly if
 // none succeeds. Only a system with a failover owes that write.
 func (w *writer) demandWrite() []string {
 	if w.calm.Timeouts.Failover == 0 || !w.registers() {
 		return nil
 	}
 	return w.untilWritten()
+}
+
+// demandOfAnyMajority is demandWrite for several nodes that are away. That needs a limit of its
+// own.
+func (w *writer) demandOfAnyMajority() []string {
+	if len(w.calm.Limits.Service) > 0 || w.demandWrite() == nil {
+		return nil
+	}
+	limit := 2 * w.calm.Slowest()
+	w.try(fmt.Sprintf("limits.service=[{f: write, unavailable: %v}]", limit))
+	return []string{fmt.Sprintf("{until: written, within: %v}", limit+limit/10+w.calm.Workload.Timeout)}
 }

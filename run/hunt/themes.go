@@ -314,6 +314,9 @@ func (w *writer) eachLeads() []string {
 	// An election that never ends, or a node that follows no more, shows when a write needs it.
 	if w.calm.Timeouts.Election > 0 || w.elects && w.can("transfer") {
 		written = w.demandWrite()
+		if len(nodes) > fewestNodes+1 {
+			written = w.demandOfAnyMajority()
+		}
 		if len(kinds) > 1 && kinds[0] == "kill" { // a restart would repair that node
 			kinds = kinds[1:]
 		}

@@ -21,7 +21,8 @@ import (
 // That takes milliseconds if the leader is among them.
 //
 // A node is blamed only against a control: a write succeeds with another bare majority, but not
-// when the node takes a place in that one.
+// when the node takes a place in that one. Among five nodes or more, it must fail in each place,
+// because a key may have only three replicas.
 
 // recordNotShown records the nodes with data that cannot be shown to hold new writes.
 func (p *prober) recordNotShown(ctx context.Context) error {
@@ -53,7 +54,7 @@ func (p *prober) recordNotShown(ctx context.Context) error {
 	return err
 }
 
-// quorumGroup returns the nodes of which any majority must take writes, or nil if the run cannot
+// quorumGroup returns the nodes of which a majority takes each write, or nil if the run cannot
 // demand that. With several such groups, a write may not reach the one that is tested.
 func (p *prober) quorumGroup() []string {
 	const fewest = 3 // nodes of which one can fail
@@ -76,22 +77,30 @@ func (p *prober) showByWrites(ctx context.Context, group []string, shown map[str
 	size, leader := len(group)/2+1, p.likelyLeader(group)
 	// The first majorities all have the leader, and together all nodes. The others need a failover.
 	ring := slices.Insert(without(group, leader), size-1, leader)
-	for i := 0; i < len(ring) && (i+size <= len(ring) || len(shown) == 0); i++ {
+	var control []string // the first majority that took a write, with the leader at its end
+	for i := 0; i < len(ring) && (i+size <= len(ring) || control == nil); i++ {
 		majority := slices.Concat(ring, ring)[i : i+size]
 		if !p.tryMajority(ctx, group, majority, shown, p.awaitBriefly) {
 			return
 		}
+		if control == nil && len(shown) > 0 {
+			control = without(majority, leader)
+			if len(control) < size {
+				control = append(control, leader)
+			}
+		}
 	}
-	for _, node := range group {
-		if shown[node] || len(shown) == 0 {
-			continue
+	if control == nil {
+		return
+	}
+	for _, node := range without(group, control...) {
+		inPlace := func(i int) []string { return append(without(control, control[i]), node) }
+		for i := 1; i < size && size > 2; i++ {
+			if !p.tryMajority(ctx, group, inPlace(i), shown, p.awaitBriefly) {
+				return
+			}
 		}
-		control := without(slices.Sorted(maps.Keys(shown)), leader)
-		if shown[leader] {
-			control = slices.Insert(control, 0, leader)
-		}
-		majority := append([]string{node}, control[:size-1]...)
-		if !p.tryMajority(ctx, group, majority, shown, p.await) {
+		if !p.tryMajority(ctx, group, inPlace(0), shown, p.await) {
 			return
 		}
 	}

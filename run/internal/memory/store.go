@@ -25,6 +25,7 @@ const (
 	wedged        = "wedged"         // all leaders but the first refuse writes
 	writesHang    = "writes-hang"    // with wedged: they never answer them
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
+	threeReplicas = "three-replicas" // no defect: a write also needs two of n1, n2 and n3
 	noFailover    = "no-failover"    // no defect: only the first node can lead
 
 	declines       = "declines"        // no defect: it refuses all changes of its members
@@ -36,7 +37,7 @@ const (
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
 	deposedLoads, wedged, writesHang, leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart,
-	deposedDead, loadDelays, revertsChanges}
+	deposedDead, loadDelays, threeReplicas, revertsChanges}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -102,6 +103,10 @@ func (c *Cluster) hasMajority(name string) bool {
 	follows := func(other string) bool {
 		n := c.nodes[other]
 		return c.talk(name, other) && n.joins() && !(n.deposed && c.has(deposedDead))
+	}
+	replica := func(other string) bool { return follows(other) && slices.Contains(c.spec.Nodes[:3], other) }
+	if c.has(threeReplicas) && c.count(replica) < 2 {
+		return false
 	}
 	return slices.Contains(c.members, name) && follows(name) && 2*c.count(follows) > len(c.members)
 }
