@@ -74,9 +74,21 @@ func (h *hunt) judged(n, earlier int, r *checker.Result) {
 			h.o.Say("vacuous: %s", h.state.Vacuous)
 		case r.Verdict == checker.Invalid:
 			verdict = ignored
+		default:
+			h.sayNotes(n, r)
 		}
 		h.state.Verdicts[verdict]++
 	})
+}
+
+// sayNotes repeats the notes of a valid run that a user must see, each kind once.
+func (h *hunt) sayNotes(n int, r *checker.Result) {
+	for _, kind := range []string{checker.NoteOutage, checker.NoteNotUnderstood} {
+		if text := noteOf(r, kind); text != "" && !slices.Contains(h.noted, kind) {
+			h.noted = append(h.noted, kind)
+			h.o.Say("run %d is valid, but note: %s", n, text)
+		}
+	}
 }
 
 // whyUnknown leaves out the steps that did not strike afterwards.

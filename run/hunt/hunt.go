@@ -71,6 +71,7 @@ type hunt struct {
 	stopped  []int              // the next run of each group that has given its job away
 	doing    string             // what the examiner does
 	drawings map[string]drawing // by the name and the place of the finding
+	noted    []string           // the kinds of notes that it has repeated
 	failures int                // runs of the search in a row without a verdict
 }
 

@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -25,7 +26,8 @@ func TestHunt_TestedLittle(t *testing.T) {
 	for runs, little := range map[int]bool{3*wasted - 1: true, 3 * wasted: false} {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
-		h := &hunt{space: in, o: options(t, 1)}
+		h, said := &hunt{space: in, o: options(t, 1)}, ""
+		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }
 		h.play = func(_ context.Context, _ *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
 			n, _ := strconv.Atoi(filepath.Base(dir))
 			switch err := os.MkdirAll(dir, 0o755); {
@@ -38,7 +40,7 @@ func TestHunt_TestedLittle(t *testing.T) {
 			case n > runs:
 				stop()
 			}
-			return &checker.Result{Verdict: checker.Valid}, nil
+			return &checker.Result{Verdict: checker.Valid, Notes: outage.Notes}, nil
 		}
 		if err := h.run(ctx, &State{For: 1 << 50, Seed: 1}); err != nil {
 			t.Fatal(err)
@@ -46,6 +48,9 @@ func TestHunt_TestedLittle(t *testing.T) {
 		state, err := LoadState(h.o.Dir)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if strings.Count(said, "is valid, but note: Outage") != 1 {
+			t.Errorf("the hunt must repeat the note of its valid runs once:\n%s", said)
 		}
 		if state.TestedLittle() != little {
 			t.Errorf("after %s, tested little: %t", state.Counts(), !little)
