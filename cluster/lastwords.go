@@ -17,6 +17,8 @@ type Exit struct {
 	Words  string // the line of its log that best explains the exit; "": the log is empty
 	// Excuse is why the runtime doubts that the node is to blame, such as a liveness probe.
 	Excuse string
+	// AtStart is true if the node exited before StartNode returned.
+	AtStart bool
 }
 
 // SignalOf returns the signal behind an exit status, or 0. Shells and container engines report a

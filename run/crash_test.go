@@ -3,12 +3,15 @@ package run
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/cluster/disk"
+	"schism/internal/testenv"
 	"schism/run/internal/memory"
 )
 
@@ -82,6 +85,53 @@ func TestRun_ExitWhileJoining(t *testing.T) {
 			}
 			wantVerdict(t, outcome.Result, checker.Valid, "")
 			wantFirstNote(t, outcome.Result, "Exits that a fault explains: ")
+		})
+	}
+}
+
+// filling is a cluster whose node panics when its disk is full, and perhaps at its next start.
+type filling struct {
+	*memory.Cluster
+	full, again bool
+}
+
+func (c *filling) SetDiskFault(_ context.Context, node string, f cluster.DiskFault) error {
+	c.full = f.Full
+	if c.full {
+		c.Exit(node, cluster.Exit{Status: "exit status 2", Words: "panic: no space left on device"})
+	}
+	return nil
+}
+
+func (c *filling) TestDisk(context.Context, string) (cluster.DiskTest, error) {
+	return map[bool]cluster.DiskTest{true: {Error: "no space left on device"}}[c.full], nil
+}
+
+func (c *filling) StartNode(ctx context.Context, node string) error {
+	if !c.again {
+		return c.Cluster.StartNode(ctx, node)
+	}
+	c.again = false
+	c.Exit(node, cluster.Exit{Status: "exit status 2", Words: "panic: torn record", AtStart: true})
+	return errors.New("it exited during startup")
+}
+
+// A full disk explains a panic only until it has room again.
+func TestRun_CrashAfterFullDisk(t *testing.T) {
+	testenv.Need(t, "fuse", disk.Available()) // without it, a run refuses the fault
+	for _, again := range []bool{false, true} {
+		virtually(t, fmt.Sprint(again), func(t *testing.T) {
+			o := inMemory(t)
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+				return &filling{Cluster: m, again: again}
+			})
+			outcome, _ := mustRun(t.Context(), t, cutLeader(t, "nemesis=[{at: 1s, for: 1s, full-disk: n3}]"), o)
+			wantFirstNote(t, outcome.Result, "Exits that a fault explains: n3 exited while its disk failed")
+			if again {
+				wantCrash(t, outcome, "after full-disk n3, n3 exited unexpectedly, exit status 2: panic: torn record")
+			} else {
+				wantVerdict(t, outcome.Result, checker.Valid, "")
+			}
 		})
 	}
 }

@@ -82,9 +82,10 @@ func (r *run) expectedRefusal(i cluster.Incident) bool {
 	return env != nil && i.Kind == cluster.Exited && env.Refuses(i.Node, i.What)
 }
 
-// badDisk returns why a node may exit if a fault has filled or broken its disk, and else "".
-func (r *run) badDisk(node string) string {
-	if env := r.env.Load(); env != nil && env.BadDisk(node) {
+// badDisk returns why a node may exit if a fault has filled or broken its disk, and else "". The
+// fault starts the node again only when its disk works.
+func (r *run) badDisk(i cluster.Incident) string {
+	if env := r.env.Load(); env != nil && env.BadDisk(i.Node) && !i.Exit.AtStart {
 		return "its disk failed"
 	}
 	return ""

@@ -30,7 +30,7 @@ func (r *run) incident(i cluster.Incident) {
 	exit := history.Exit{Status: i.Exit.Status, Signal: i.Exit.Signal, Words: strictyaml.Mask(i.Exit.Words),
 		NoMemory: machine.MemoryKills() > r.killsBefore, Excuse: i.Exit.Excuse}
 	if i.Kind == cluster.Exited && !slices.Contains(r.s.Layout().Services, i.Node) { // a service is not under test
-		exit.Expected = cmp.Or(r.badDisk(i.Node), r.noMember(i.Node, exit))
+		exit.Expected = cmp.Or(r.badDisk(i), r.noMember(i.Node, exit))
 		// expectedCrash comes last, because it waits: the fault of the disk could be over by then.
 		if exit.Expected == "" && (r.expectedRefusal(i) || r.expectedCrash(i)) {
 			return // the history has the refusal, or the failpoint

@@ -79,7 +79,12 @@ func Exhausted(answers string) string {
 // bug explains it. A node may wait for the others, so their excuses count too.
 func excuseNoService(h *history.History, x history.Exit) string {
 	answers, _, _ := strings.Cut(x.Text, history.LastLine)
-	switch lacking := cmp.Or(Exhausted(answers), scarce().FindString(x.Words)); {
+	lacking := Exhausted(answers)
+	diskFailed := func(f history.FaultLife) bool { return len(f.Resolved().Effects[history.DiskFailed]) > 0 }
+	if !slices.ContainsFunc(h.Faults, diskFailed) { // else the log may still end with the errors of that fault
+		lacking = cmp.Or(lacking, scarce().FindString(x.Words))
+	}
+	switch {
 	case lacking != "":
 		return fmt.Sprintf("the workload or the machine may be the cause: %q", lacking)
 	case len(h.Members(x.At).Unsure) > 0:

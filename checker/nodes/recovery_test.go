@@ -15,7 +15,7 @@ func TestRecovery_Excuses(t *testing.T) {
 		return history.FaultLife{F: kind, ID: 1, Text: kind, Start: time.Second, Active: time.Second, End: 2 * time.Second,
 			Healed: healed, Events: []history.Fault{{ID: 1, Effects: history.On([]string{"n2"}, effect)}}}
 	}
-	const over = 2 * time.Second
+	const over, logged = 2 * time.Second, history.LastLine + "no space left on device"
 	for name, c := range map[string]struct {
 		fault  history.FaultLife
 		answer string
@@ -26,13 +26,16 @@ func TestRecovery_Excuses(t *testing.T) {
 		"a wrong date":      {fault("wall-clock", history.ClockWrong, over), "no leader", "wall-clock may be the cause"},
 		"damage":            {fault("damage-files", history.Damaged, over), "no leader", "damage-files may be the cause"},
 		"a full disk":       {fault("full-disk", history.DiskFailed, over), "no leader", ""},
+		"an old log line":   {fault("full-disk", history.DiskFailed, over), "no leader" + logged, ""},
+		"a full machine":    {fault("kill", history.Down, over), "no leader" + logged, "the workload or the machine"},
 		"a command":         {fault("run", history.Commanded, over), "no leader", "run may be the cause"},
 		"not proved gone":   {fault("pause", history.Paused, -1), "no leader", "pause may still be active"},
 		"the store is full": {fault("kill", history.Down, over), "database space exceeded", "the workload or the machine"},
 	} {
+		_, words, _ := strings.Cut(c.answer, history.LastLine)
 		h := &history.History{Header: history.Header{Nodes: []string{"n1", "n2", "n3"}},
 			Faults:       []history.FaultLife{c.fault},
-			NotRecovered: []history.Exit{{Text: "all writes fail (" + c.answer + ")", At: 3 * time.Minute}}}
+			NotRecovered: []history.Exit{{Text: "all writes fail: " + c.answer, Words: words, At: 3 * time.Minute}}}
 		check, incidents := Recovery{}.Check(t.Context(), h), strings.Join(Exits{}.Incidents(h), "; ")
 		want := checker.Unknown
 		if c.excuse == "" {

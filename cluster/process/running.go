@@ -69,6 +69,7 @@ func (c *running) StartNode(ctx context.Context, node string) error {
 	c.starts.Store(node, hurry)
 	err = n.start(ctx, func(_ context.Context, p *proc) error { return n.settled(waiting, p) })
 	if early := (*exitError)(nil); errors.As(err, &early) { // it is an exit like any later one
+		early.exit.AtStart = true
 		c.spec.Report(early.exit.Incident(node))
 	}
 	return err
