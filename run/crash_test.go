@@ -55,11 +55,11 @@ func TestRun_CrashBeforeReady(t *testing.T) {
 	virtually(t, "", func(t *testing.T) {
 		o := inMemory(t)
 		changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
-			m.Exit("n2", segfault)
+			m.Exit("n2", cluster.Exit{Status: "exit status 139", Signal: 11})
 			return m
 		})
 		outcome, _ := mustRun(t.Context(), t, cutLeader(t), o)
-		wantCrash(t, outcome, "while the cluster started, n2 exited unexpectedly, signal: segmentation fault")
+		wantCrash(t, outcome, "while the cluster started, n2 exited unexpectedly, exit status 139 (segmentation fault)")
 	})
 }
 

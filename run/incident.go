@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"syscall"
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
@@ -36,6 +37,9 @@ func (r *run) incident(i cluster.Incident) {
 			return // the history has the refusal, or the failpoint
 		}
 		e.F, e.Value = history.Exited, history.Encode(exit)
+	}
+	if exit.Signal != 0 && exit.Crashed() && strings.HasPrefix(exit.Status, "exit status") { // as containers say it
+		e.Error += " (" + syscall.Signal(exit.Signal).String() + ")"
 	}
 	if exit.Expected != "" {
 		e.Error = strings.Replace(e.Error, " unexpectedly,", " while "+exit.Expected+",", 1)

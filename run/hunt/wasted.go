@@ -62,19 +62,20 @@ func explainWaste(s *scenario.Scenario, r *checker.Result, failure error) (cause
 	case starved:
 		return "a kind of operation did not succeed", why, "Raise workload.timeout, lower workload.rate or --jobs, or " +
 			"remove from the workload what the system does not support."
-	case culprit != "":
-		return "the fault " + culprit + " did not work", why, "Run `schism doctor`, or add --without " + culprit + "."
 	case waitsInVain(r):
 		return "a step waited in vain", why, "Name the time-outs of the system under timeouts, check the leader command, " +
 			"or lower --jobs."
+	case culprit != "":
+		return "the fault " + culprit + " did not work", why, "Run `schism doctor`, or add --without " + culprit + "."
 	}
 	return "the clients did not meet the faults, or a fault was missing", why, "Add clients or client.spares, or " +
 		"lower --jobs. docs/verdicts.md explains each reason."
 }
 
+// waitsInVain reports whether a condition or a selector has waited for the system in vain.
 func waitsInVain(r *checker.Result) bool {
 	unmet := firstUnmet(r)
-	return unmet != nil && strings.HasPrefix(unmet.What, "until")
+	return unmet != nil && (strings.HasPrefix(unmet.What, "until") || strings.Contains(unmet.Seen, "waited for"))
 }
 
 func noteOf(r *checker.Result, kind string) string {
