@@ -181,7 +181,9 @@ func (k *timeline) askedAll(g gap, waiting []history.Operation) bool {
 
 // excuseOutage returns why a correct system may have an outage, or "".
 func (k *timeline) excuseOutage(g gap, limit time.Duration, ops, waiting []history.Operation) string {
-	if still := k.stalledFor(g.interval); g.length()-still <= limit {
+	// Each stall can spoil an election, so many short ones can keep a correct system from serving.
+	if g.length()-k.stalledFor(g.interval, k.aftermath()) <= limit {
+		still := k.stalledFor(g.interval, 0)
 		return fmt.Sprintf("%s for %s of it", k.stoodStill(g.interval), checker.ShowSpan(still))
 	}
 	answers := refusals(waiting)

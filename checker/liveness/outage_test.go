@@ -46,6 +46,9 @@ func TestOutage(t *testing.T) {
 		"n1 is never asked":   {before + refused + after, checker.Valid, true},
 		"nothing ever worked": {"1 kill n1\n" + refused + "26 heal", checker.Valid, true},
 		"the machine stood":   {before + "1 kill n1\n" + refused + "25.9 stall 8\n26 heal", checker.Unknown, true},
+		"it stood briefly, three times": {before + "1 kill n1\n" + asking(1, 6, "fail") + "5.9 stall 0.3\n" +
+			asking(6, 12, "fail") + "11.9 stall 0.3\n" + asking(12, 20, "fail") + "19.9 stall 0.3\n" + asking(20, 26, "fail"),
+			checker.Unknown, true},
 		"it is short":         {before + "1 kill n1\n" + asking(1, 4, "fail") + after + "27 heal", checker.Valid, false},
 		"it lasts to the end": {before + asking(1, 4, "fail"), checker.Valid, true},
 		"a second fault begins": {before + "1 kill n1\n" + asking(1, 13, "fail") + "13 heal\n13.1 cut n1\n" +

@@ -100,12 +100,12 @@ func (k *timeline) doubtful() int {
 	return n
 }
 
-// stalledFor is the total time in i that was a stall.
-func (k *timeline) stalledFor(i interval) (sum time.Duration) {
+// stalledFor is the total time in i that was a stall. Each stall is extended by the time after.
+func (k *timeline) stalledFor(i interval, after time.Duration) (sum time.Duration) {
 	var last time.Duration
 	all := make([]interval, len(k.stalls))
 	for n, s := range k.stalls {
-		all[n] = s.interval
+		all[n] = interval{s.from, s.to + after}
 	}
 	slices.SortFunc(all, func(a, b interval) int { return cmp.Compare(a.from, b.from) })
 	for _, s := range within(all, i) {

@@ -17,7 +17,7 @@ func unavailable(k *timeline) (*checker.Anomaly, string) {
 	for _, s := range k.serviceLimits() {
 		service := k.majority(s.F, s.At)
 		g := k.longestGap(service, s.At)
-		still := k.stalledFor(g.interval)
+		still := k.stalledFor(g.interval, 0)
 		switch {
 		case len(service.waits) == 0:
 			doubts = append(doubts, fmt.Sprintf("No client asked %s, so the limit of %s cannot be checked.", s.place(),
