@@ -140,13 +140,13 @@ func (r *kafkaReader) assign(c *consumer, i int) {
 
 // complete adds the parts of the open request. end is its completion, or else its invocation.
 func (r *kafkaReader) complete(c *consumer, end int) error {
-	ok, told := r.events[end].kind == history.OK, r.events[c.call]
+	ok, source := r.events[end].kind == history.OK, r.events[c.call]
 	if ok {
-		told = r.events[end]
+		source = r.events[end]
 	}
-	steps := told.unfold(r.text).value
+	steps := source.unfold(r.text).value
 	if !steps.isTransaction() {
-		return failAt(told.at, "want [[:send key value]] or [[:poll]], as in Jepsen's test of Kafka")
+		return failAt(source.at, "want [[:send key value]] or [[:poll]], as in Jepsen's test of Kafka")
 	}
 	for i := range steps.items {
 		parts, err := r.parts(c, &steps.items[i], ok)
