@@ -24,6 +24,7 @@ var imports = []struct {
 	{"schism/docs/...", []string{"schism", "schism/cmd/cli"}},
 	{"schism/internal/testenv", []string{}},
 	{"schism/internal/lazy", []string{}},
+	{"schism/internal/yamlnode", []string{}},
 	{"schism/internal/logline", []string{}},
 	{"schism/internal/browse", []string{"schism/checker/...", "schism/history", "schism/internal/logline",
 		"schism/run/hunt"}},
@@ -132,7 +133,7 @@ var imports = []struct {
 
 // anywhere has the small packages that any part of the tester may import.
 var anywhere = []string{"schism/internal/lazy", "schism/internal/noproxy", "schism/internal/reasons",
-	"schism/internal/secrets", "schism/internal/wait", "schism/internal/waiting"}
+	"schism/internal/secrets", "schism/internal/wait", "schism/internal/waiting", "schism/internal/yamlnode"}
 
 // The core is a pure function of its inputs: no clock, no disk, no network.
 var pure = map[string][]string{

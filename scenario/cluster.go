@@ -11,6 +11,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/internal/inline"
+	"schism/internal/yamlnode"
 	"schism/kubernetes"
 	"schism/nemesis"
 	"schism/systems"
@@ -85,7 +86,7 @@ var (
 // DecodeYAML reads the cluster. A system that schism knows has its settings under options. A
 // compose file, pods and a program have theirs beside the other fields.
 func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
-	if upgrades := field(n, "upgrades"); upgrades != nil {
+	if upgrades := yamlnode.Field(n, "upgrades"); upgrades != nil {
 		defaults, before := *c, d.Failures()
 		defer func() {
 			if d.Failures() == before { // else each upgrade would repeat the errors
@@ -93,8 +94,8 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 			}
 		}()
 	}
-	ofCompose := field(n, "compose") != nil
-	ofPods := !ofCompose && field(field(n, "kubernetes"), "pods") != nil
+	ofCompose := yamlnode.Field(n, "compose") != nil
+	ofPods := !ofCompose && yamlnode.At(n, "kubernetes.pods") != nil
 	var options, system, selector *yaml.Node
 	var version strictyaml.Field
 	own := &yaml.Node{Kind: yaml.MappingNode, Tag: n.Tag, Line: n.Line, Column: n.Column} // the settings beside
@@ -173,16 +174,6 @@ func asText(n *yaml.Node) *yaml.Node {
 		text.Tag = "!!str"
 	}
 	return &text
-}
-
-// field returns the value of a key in a mapping, or nil.
-func field(n *yaml.Node, key string) *yaml.Node {
-	for i := 0; n != nil && n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
-		if n.Content[i].Value == key {
-			return n.Content[i+1]
-		}
-	}
-	return nil
 }
 
 // known reads the options of a system that schism knows.

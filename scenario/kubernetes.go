@@ -11,6 +11,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/docker"
 	"schism/internal/lazy"
+	"schism/internal/yamlnode"
 	"schism/kubernetes"
 	"schism/kubernetes/remote"
 	"schism/systems/pods"
@@ -30,7 +31,7 @@ type selection struct {
 
 // decodePlace reads cluster.kubernetes. It returns the label selector, if pods is one.
 func (c *ClusterSpec) decodePlace(n *yaml.Node, d *strictyaml.Document) (selector *yaml.Node) {
-	if value := field(n, "pods"); value != nil && value.Kind == yaml.ScalarNode {
+	if value := yamlnode.Field(n, "pods"); value != nil && value.Kind == yaml.ScalarNode {
 		unnamed := *n
 		unnamed.Content = slices.Clone(n.Content)
 		unnamed.Content[slices.Index(n.Content, value)] = &yaml.Node{Kind: yaml.SequenceNode}

@@ -9,6 +9,7 @@ import (
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
+	"schism/internal/yamlnode"
 	"schism/kubernetes"
 	"schism/nemesis"
 )
@@ -37,9 +38,9 @@ func (c *ClusterSpec) decodeUpgrades(all, base *yaml.Node, defaults ClusterSpec,
 		if u.name == nemesis.Original {
 			d.Fail(f.Key, "choose another name", "%s stands for the cluster as it starts", u.name)
 		}
-		under, over := without(base, "upgrades"), without(f.Value, "reversible")
-		if c.System == "" || field(base, "compose") != nil { // its version is only a label, and that of the start
-			under = without(under, "version")
+		under, over := yamlnode.Without(base, "upgrades"), yamlnode.Without(f.Value, "reversible")
+		if c.System == "" || yamlnode.Field(base, "compose") != nil {
+			under = yamlnode.Without(under, "version") // it is only a label, and describes the first program
 		} else {
 			under, over = versionInOptions(under), versionInOptions(over)
 		}
@@ -50,52 +51,27 @@ func (c *ClusterSpec) decodeUpgrades(all, base *yaml.Node, defaults ClusterSpec,
 			case key == "reversible":
 				d.Value(setting.Value, &u.reversible)
 			case slices.Contains(sourceFields, key):
-				under = without(under, sourceFields...)
+				under = yamlnode.Without(under, sourceFields...)
 			}
 		}
 		if d.Failures() == before {
-			d.Value(laid(under, over), &u.ClusterSpec)
+			d.Value(yamlnode.Merged(under, over), &u.ClusterSpec)
 			d.Place(u, f.Key)
 			c.upgrades = append(c.upgrades, u)
 		}
 	}
 }
 
-// without returns a copy of a mapping without some fields.
-func without(n *yaml.Node, keys ...string) *yaml.Node {
-	rest := *n
-	rest.Content = nil
-	for pair := range slices.Chunk(n.Content, 2) {
-		if !slices.Contains(keys, pair[0].Value) {
-			rest.Content = append(rest.Content, pair...)
-		}
-	}
-	return &rest
-}
-
-// laid returns a copy of a mapping with another one over it, field by field.
-func laid(base, over *yaml.Node) *yaml.Node {
-	if base == nil || base.Kind != yaml.MappingNode || over.Kind != yaml.MappingNode {
-		return over
-	}
-	all := without(base)
-	for pair := range slices.Chunk(over.Content, 2) {
-		all = without(all, pair[0].Value)
-		all.Content = append(all.Content, pair[0], laid(field(base, pair[0].Value), pair[1]))
-	}
-	return all
-}
-
 func versionInOptions(n *yaml.Node) *yaml.Node {
-	i := slices.Index(n.Content, field(n, "version"))
+	i := yamlnode.Index(n, "version")
 	if i < 0 {
 		return n
 	}
-	name := *n.Content[i-1]
+	name := *n.Content[i]
 	name.Value = "options"
-	moved := without(n, "version", "options")
+	moved := yamlnode.Without(n, "version", "options")
 	moved.Content = append(moved.Content, &name,
-		withVersion(field(n, "options"), strictyaml.Field{Key: n.Content[i-1], Value: n.Content[i]}))
+		withVersion(yamlnode.Field(n, "options"), strictyaml.Field{Key: n.Content[i], Value: n.Content[i+1]}))
 	return moved
 }
 
@@ -106,11 +82,10 @@ func (c ClusterSpec) writtenUpgrades() (all map[string]*yaml.Node, err error) {
 		if err := whole.Encode(u.ClusterSpec); err != nil {
 			return nil, err
 		}
-		written := without(u.given)
-		for i := 0; i < len(written.Content); i += 2 {
-			key := written.Content[i].Value
-			if value := field(&whole, key); value != nil && slices.Contains(pathFields, key) {
-				written.Content[i+1] = value
+		written := yamlnode.Without(u.given)
+		for _, key := range pathFields {
+			if value := yamlnode.Field(&whole, key); value != nil && yamlnode.Field(written, key) != nil {
+				yamlnode.Put(written, key, value)
 			}
 		}
 		if all == nil {

@@ -1,9 +1,9 @@
 package strictyaml
 
 import (
-	"slices"
-
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/yamlnode"
 )
 
 // Overlays are alternatives that a file has under one of its fields: each a name and what it puts
@@ -46,49 +46,20 @@ func (o *Overlays) lay(d *Document) {
 	case o.Choice == "":
 	case chosen == nil:
 		d.Fail(all, DidYouMean(o.Choice, o.names), "unknown variant %q", o.Choice)
-	case chosen.Kind != yaml.MappingNode && chosen.Tag != "!!null":
+	case chosen.Kind == yaml.MappingNode:
+		d.root = yamlnode.Merged(d.root, chosen)
+	case chosen.Tag != "!!null":
 		d.wrongType(chosen, "fields, each as `name: value`")
-	default:
-		overlay(d.root, chosen)
 	}
 }
 
 // take removes a field from the document and returns its key and value, or nil if there is none.
 func (d *Document) take(field string) (key, value *yaml.Node) {
-	at := keyIn(d.root, field)
+	at := yamlnode.Index(d.root, field)
 	if at < 0 {
 		return nil, nil
 	}
 	key, value = d.root.Content[at], d.root.Content[at+1]
-	d.root.Content = slices.Delete(d.root.Content, at, at+2)
+	yamlnode.Drop(d.root, field)
 	return key, value
-}
-
-// overlay puts what stands in over into base.
-func overlay(base, over *yaml.Node) {
-	for i := 0; i+1 < len(over.Content); i += 2 {
-		if at := keyIn(base, over.Content[i].Value); at < 0 {
-			base.Content = append(base.Content, over.Content[i], over.Content[i+1])
-		} else {
-			lay(&base.Content[at+1], over.Content[i+1])
-		}
-	}
-}
-
-// lay replaces a value. It lays a mapping over a mapping field by field.
-func lay(slot **yaml.Node, value *yaml.Node) {
-	if (*slot).Kind == yaml.MappingNode && value.Kind == yaml.MappingNode {
-		overlay(*slot, value)
-	} else {
-		*slot = value
-	}
-}
-
-func keyIn(n *yaml.Node, name string) int {
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		if n.Content[i].Value == name {
-			return i
-		}
-	}
-	return -1
 }

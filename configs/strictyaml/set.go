@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/yamlnode"
 )
 
 // set puts a value into the document before it is read, so that what is wrong with it is found and
@@ -28,7 +30,8 @@ func (d *Document) set(assignment string) {
 	if len(doc.Content) > 0 {
 		value = doc.Content[0]
 	}
-	if d.from(source, value); !d.refuseAliases(value) {
+	d.from(source, value)
+	if !d.refuseAliases(value) {
 		return
 	}
 	if slot := d.find(key, path); slot != nil {
@@ -53,7 +56,8 @@ func (d *Document) find(key *yaml.Node, path string) **yaml.Node {
 		if (*slot).Tag == "!!null" { // an empty field
 			*slot = d.made(key, &yaml.Node{Kind: yaml.MappingNode, Tag: "!!map"})
 		}
-		if slot = d.slot(key, *slot, names[:i], name); slot == nil {
+		slot = d.slot(key, *slot, names[:i], name)
+		if slot == nil {
 			return nil
 		}
 	}
@@ -66,7 +70,7 @@ func (d *Document) slot(key, at *yaml.Node, above []string, name string) **yaml.
 	where := strings.Join(above, ".")
 	switch at.Kind {
 	case yaml.MappingNode:
-		if i := keyIn(at, name); i >= 0 {
+		if i := yamlnode.Index(at, name); i >= 0 {
 			return &at.Content[i+1]
 		}
 		at.Content = append(at.Content,

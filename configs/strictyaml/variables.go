@@ -9,6 +9,7 @@ import (
 
 	"schism/internal/lazy"
 	"schism/internal/secrets"
+	"schism/internal/yamlnode"
 )
 
 // variable matches ${NAME}, and $${, which stands for ${.
@@ -65,14 +66,9 @@ func (m masked) Unwrap() error { return m.error }
 // CheckVariables reports environment variables that are not set, in the values of these fields of
 // the document.
 func (d *Document) CheckVariables(fields ...string) {
-	if d.root == nil || d.root.Kind != yaml.MappingNode {
-		return
-	}
-	for i := 0; i+1 < len(d.root.Content); i += 2 {
-		for _, field := range fields {
-			if d.root.Content[i].Value == field {
-				d.checkVariables(d.root.Content[i+1])
-			}
+	for key, value := range yamlnode.Fields(d.root) {
+		if slices.Contains(fields, key.Value) {
+			d.checkVariables(value)
 		}
 	}
 }

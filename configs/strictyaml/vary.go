@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/yamlnode"
 )
 
 // maxCombinations limits how often a file is read, because each combination is checked.
@@ -66,14 +68,15 @@ func (v *Vary) lay(d *Document, set []string) (rest []string) {
 			continue
 		}
 		chosen := values[choose(v.Combination, v.Combinations, len(values))]
-		if v.Combinations *= len(values); v.Combinations > maxCombinations {
+		v.Combinations *= len(values)
+		if v.Combinations > maxCombinations {
 			d.Fail(key, "vary fewer settings", "%s has more than %d combinations", v.Field, maxCombinations)
 			v.Combinations = 1
 			return rest
 		}
 		v.record(f.Key.Value, chosen)
 		if slot := d.find(f.Key, f.Key.Value); slot != nil {
-			lay(slot, chosen)
+			*slot = yamlnode.Merged(*slot, chosen)
 		}
 	}
 	return rest
@@ -84,8 +87,8 @@ func (v *Vary) record(path string, n *yaml.Node) {
 	if n.Kind != yaml.MappingNode || len(n.Content) == 0 {
 		v.Choice[path] = text(n)
 	}
-	for i := 0; i+1 < len(n.Content) && n.Kind == yaml.MappingNode; i += 2 {
-		v.record(path+"."+n.Content[i].Value, n.Content[i+1])
+	for key, value := range yamlnode.Fields(n) {
+		v.record(path+"."+key.Value, value)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"schism/clients/exec"
 	"schism/internal/lazy"
+	"schism/internal/yamlnode"
 	"schism/scenario"
 	"schism/systems/commands"
 	"schism/systems/compose"
@@ -30,13 +31,12 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 		return nil, err
 	}
 	root := document.Content[0] // the scenario has loaded
-	cluster, client := field(root, "cluster"), field(root, "client")
+	cluster, client := yamlnode.Field(root, "cluster"), yamlnode.Field(root, "client")
 	programs := []*yaml.Node{cluster}
-	if upgrades := field(cluster, "upgrades"); upgrades != nil {
-		for pair := range slices.Chunk(upgrades.Content, 2) {
-			if programs = append(programs, pair[1]); field(pair[1], "compose") != nil {
-				n.warn("the compose file of the upgrade %s is not in the pack", pair[0].Value)
-			}
+	for name, upgrade := range yamlnode.Fields(yamlnode.Field(cluster, "upgrades")) {
+		programs = append(programs, upgrade)
+		if yamlnode.Field(upgrade, "compose") != nil {
+			n.warn("the compose file of the upgrade %s is not in the pack", name.Value)
 		}
 	}
 	for i, one := range programs {
@@ -51,10 +51,10 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 			n.move(folder, path.Join(below, "build"))
 		}
 	}
-	for _, manifest := range scalars(field(cluster, "kubernetes"), "manifests") {
+	for _, manifest := range scalars(yamlnode.Field(cluster, "kubernetes"), "manifests") {
 		n.move(manifest, "manifests")
 	}
-	tls := field(field(client, "options"), "tls")
+	tls := yamlnode.At(client, "options.tls")
 	for _, file := range slices.Concat(scalars(tls, "ca"), scalars(tls, "cert"), scalars(tls, "key")) {
 		if s.Cluster.Kubernetes.Namespace == "" {
 			n.move(file, "tls")
@@ -64,7 +64,7 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 		}
 	}
 	if project, ok := commands.Without(s.Cluster.Options).(*compose.Project); ok {
-		n.stack(field(cluster, "compose"), project)
+		n.stack(yamlnode.Field(cluster, "compose"), project)
 	}
 	if program, ok := s.Client.Options.(*exec.Driver); ok {
 		n.client(client, program, o.With)
@@ -72,8 +72,8 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 		return nil, fmt.Errorf("--with adds private files that were left out, or files of a client program, "+
 			"and the scenario %s has none", s.Name)
 	}
-	if field(cluster, "binary") != nil && s.Cluster.Runtime == "process" {
-		n.arguments(field(cluster, "command"), field(cluster, "env"))
+	if yamlnode.Field(cluster, "binary") != nil && s.Cluster.Runtime == "process" {
+		n.arguments(yamlnode.Field(cluster, "command"), yamlnode.Field(cluster, "env"))
 	}
 	if n.err == nil {
 		n.scenario, n.err = yaml.Marshal(root)
@@ -81,18 +81,8 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 	return n, n.err
 }
 
-// field returns the value of a key in a mapping, or nil.
-func field(n *yaml.Node, key string) *yaml.Node {
-	for i := 0; n != nil && n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
-		if n.Content[i].Value == key {
-			return n.Content[i+1]
-		}
-	}
-	return nil
-}
-
 // scalars returns the value of a key, or all values below it.
-func scalars(n *yaml.Node, key string) []*yaml.Node { return leaves(field(n, key)) }
+func scalars(n *yaml.Node, key string) []*yaml.Node { return leaves(yamlnode.Field(n, key)) }
 
 func leaves(nodes ...*yaml.Node) (all []*yaml.Node) {
 	for _, n := range nodes {
@@ -172,11 +162,11 @@ func (n *needed) client(node *yaml.Node, program *exec.Driver, more []string) {
 			own = append(own, file)
 		}
 	}
-	if dir := field(node, "dir"); dir != nil {
+	if dir := yamlnode.Field(node, "dir"); dir != nil {
 		dir.Value = n.placeTogether(program.Dir, own, mentioned(slices.Concat(own, sources)), "client")
 	}
 	if program.Image == "" {
-		n.arguments(field(node, "exec"), field(node, "env"))
+		n.arguments(yamlnode.Field(node, "exec"), yamlnode.Field(node, "env"))
 	}
 }
 

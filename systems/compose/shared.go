@@ -12,6 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"schism/configs/strictyaml"
+	"schism/internal/yamlnode"
 )
 
 // shared is something by which a service of a run could change the user's own stack.
@@ -192,7 +193,7 @@ func fileLines(path string) lines {
 	if err != nil || yaml.Unmarshal(data, &root) != nil || len(root.Content) == 0 {
 		return lines{}
 	}
-	return lines{field(root.Content[0], "services")}
+	return lines{yamlnode.Field(root.Content[0], "services")}
 }
 
 // find returns "12" if the text stands on line 12, below the service. It returns "" for what comes
@@ -213,21 +214,8 @@ func (l lines) find(service, text string) string {
 		}
 		return 0
 	}
-	if line := search(field(l.services, service)); line > 0 {
+	if line := search(yamlnode.Field(l.services, service)); line > 0 {
 		return strconv.Itoa(line)
 	}
 	return ""
-}
-
-// field is the value of a key in a mapping; nil: there is none.
-func field(n *yaml.Node, key string) *yaml.Node {
-	if n == nil || n.Kind != yaml.MappingNode {
-		return nil
-	}
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		if n.Content[i].Value == key {
-			return n.Content[i+1]
-		}
-	}
-	return nil
 }
