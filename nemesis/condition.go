@@ -43,6 +43,20 @@ const (
 	reached   test = "reached"   // a node writes a line or makes a call
 )
 
+// The conditions that have no arguments.
+var (
+	UntilLeader        = Condition{test: exists}
+	UntilLeaderChanged = Condition{test: changed}
+	UntilWritten       = Condition{test: wrote}
+	UntilRecovered     = Condition{test: recovered}
+)
+
+// UntilMoment returns the condition that a node reaches a moment.
+func UntilMoment(m *Moment) Condition { return Condition{test: reached, moment: m} }
+
+// Moment returns the moment for which the condition waits, or nil for other conditions.
+func (c Condition) Moment() *Moment { return c.moment }
+
 // conditions lists an example of each condition, for error messages.
 const conditions = "written, recovered, leader, leader changed, leader == n1, leader != n1, " +
 	"the same with region-leader, fired ack.hold, " +

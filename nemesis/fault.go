@@ -96,74 +96,85 @@ type Kind struct {
 	Name   string
 	About  string // one line for `schism list`
 	Decode func(n *yaml.Node, d *strictyaml.Document) Fault
-	Form   Form // for `schism hunt`
+	Form   Form   // how a hunt writes it
+	Traits Traits // what else a hunt must know about it
 }
 
 // Kinds returns all faults, sorted by name. To add one, write a file and add a line here.
 func Kinds() []Kind {
 	return []Kind{
 		{kindAdd, "start a spare or a removed node with an empty disk, and make it a member",
-			decodeChange(kindAdd), Form{Changes, 0, "$nodes"}},
+			decodeChange(kindAdd), Form{Changes, 0, "$nodes"}, Traits{Like: kindReplace}},
 		{"broken-disk", "make every read, write and fsync fail with an I/O error",
-			decodeBrokenDisk, Form{StopsNodes, 1, "$nodes"}},
+			decodeBrokenDisk, Form{StopsNodes, 1, "$nodes"}, Traits{Includes: "kill", MayExit: true}},
 		{"campaign-in-vain", "make nodes start elections, one after the other, which they must lose",
-			decodeCampaignInVain, Form{}},
+			decodeCampaignInVain, Form{}, Traits{}},
 		{"clock", "make monotonic clocks run slower or faster: {at: leader, rate: 0.1}",
-			decodeFields[Clock], Form{StrainsNodes, 6, "{at: $nodes, rate: $rate}"}},
+			decodeFields[Clock], Form{StrainsNodes, 6, "{at: $nodes, rate: $rate}"}, Traits{Lingers: true}},
 		{"copy-disk", "copy the disks of nodes for restore-disk; the nodes keep running",
-			decodeCopyDisk, Form{}},
+			decodeCopyDisk, Form{}, Traits{}},
 		{"corrupt", "flip a bit in some packets, with valid checksums: {of: 10%, links: leader<->rest}",
-			decodeFields[Corrupt], Form{StrainsLinks, 1, "{of: $(5%|20%|50%), links: " + links + "}"}},
-		{"corrupt-tail", "damage the last log record of stopped nodes, permanently", decodeCorruptTail, Form{}},
+			decodeFields[Corrupt], Form{StrainsLinks, 1, "{of: $(5%|20%|50%), links: " + links + "}"},
+			Traits{OnRequest: true}},
+		{"corrupt-tail", "damage the last log record of stopped nodes, permanently", decodeCorruptTail, Form{},
+			Traits{}},
 		{"cut", "cut single links in one or both directions: [n1->n2, leader<->n3]",
-			decodeCut, Form{CutsLinks, 1, "$nodes$(<->|->)random(1)"}},
+			decodeCut, Form{CutsLinks, 1, "$nodes$(<->|->)random(1)"}, Traits{Like: "partition"}},
 		{"damage-files", "damage files of stopped nodes, permanently: {at: n1, files: \"*.log\", how: flip-bit}",
-			decodeFields[DamageFiles], Form{}},
+			decodeFields[DamageFiles], Form{}, Traits{}},
 		{"delay", "add latency to links: {by: 100ms, jitter: 20ms, links: leader<->rest}",
-			decodeFields[Delay], Form{StrainsLinks, 8, "{by: $time, links: " + links + "}"}},
-		{"elect", "make a node start elections until it leads", decodeElect, Form{}},
+			decodeFields[Delay], Form{StrainsLinks, 8, "{by: $time, links: " + links + "}"},
+			Traits{Like: "partition"}},
+		{"elect", "make a node start elections until it leads", decodeElect, Form{}, Traits{}},
 		{"failpoint", "crash, block, delay or fail a node at a named step: {name: append.after-fsync, at: leader, " +
-			"action: crash}", decodeFields[Failpoint], Form{}},
+			"action: crash}", decodeFields[Failpoint], Form{}, Traits{}},
 		{"full-disk", "make disks run out of space",
-			decodeFullDisk, Form{StopsNodes, 1, "$nodes"}},
+			decodeFullDisk, Form{StopsNodes, 1, "$nodes"},
+			Traits{Like: "broken-disk", Includes: "kill", MayExit: true}},
 		{"hold-elections", "stop the election timers of nodes, so that they start no elections",
-			decodeHoldElections, Form{}},
+			decodeHoldElections, Form{}, Traits{}},
 		{"kill", "kill nodes with SIGKILL, and restart them with their data when the fault ends",
-			decodeKill, Form{StopsNodes, 4, "$nodes"}},
+			decodeKill, Form{StopsNodes, 4, "$nodes"}, Traits{}},
 		{"load", "change the total operation rate of the clients: 0/s",
-			decodeLoad, Form{StrainsNodes, 2, "$(0/s|4/s|2k/s)"}},
+			decodeLoad, Form{StrainsNodes, 2, "$(0/s|4/s|2k/s)"}, Traits{Incidental: true}},
 		{"loss", "make links lose some of their packets: {of: 30%, links: leader<->rest}",
-			decodeFields[Loss], Form{StrainsLinks, 1, "{of: $(10%|30%|60%), links: " + links + "}"}},
+			decodeFields[Loss], Form{StrainsLinks, 1, "{of: $(10%|30%|60%), links: " + links + "}"},
+			Traits{Like: "partition"}},
 		{"one-way", "drop messages in one direction only: {from: leader, to: rest}",
-			decodeFields[OneWay], Form{CutsLinks, 4, "$({from: $nodes, to: rest}|{from: rest, to: $nodes})"}},
+			decodeFields[OneWay], Form{CutsLinks, 4, "$({from: $nodes, to: rest}|{from: rest, to: $nodes})"},
+			Traits{Like: "partition", Isolation: "{from: $nodes, to: rest}"}},
 		{"partition", "split the nodes into groups that cannot reach each other; or use a shape: halves, ring, bridge",
-			decodePartition, Form{CutsLinks, 8, "$([$nodes, rest]|[$($nodes|[$nodes, one]), rest]|$(halves|ring|bridge))"}},
+			decodePartition, Form{CutsLinks, 8, "$([$nodes, rest]|[$($nodes|[$nodes, one]), rest]|$(halves|ring|bridge))"},
+			Traits{Isolation: "[$nodes, rest]"}},
 		{"pause", "freeze nodes as SIGSTOP does, and resume them when the fault ends",
-			decodePause, Form{StopsNodes, 2, "$nodes"}},
+			decodePause, Form{StopsNodes, 2, "$nodes"}, Traits{Like: "partition"}},
 		{"power-loss", "kill nodes and discard the writes that they did not fsync; restart them when the fault ends",
-			decodePowerLoss, Form{StopsNodes, 3, "$nodes"}},
+			decodePowerLoss, Form{StopsNodes, 3, "$nodes"}, Traits{Includes: "kill"}},
 		{"rate-limit", "limit the bandwidth of links: {to: 16KB/s, links: leader<->rest}",
-			decodeFields[RateLimit], Form{StrainsLinks, 1, "{to: $(4KB/s|16KB/s|64KB/s), links: " + links + "}"}},
+			decodeFields[RateLimit], Form{StrainsLinks, 1, "{to: $(4KB/s|16KB/s|64KB/s), links: " + links + "}"},
+			Traits{Like: "partition"}},
 		{kindRemove, "remove members from the cluster; they keep running",
-			decodeChange(kindRemove), Form{Changes, 0, "$nodes"}},
+			decodeChange(kindRemove), Form{Changes, 0, "$nodes"}, Traits{Like: kindReplace}},
 		{kindReplace, "remove members, wipe their disks, and add them again",
-			decodeChange(kindReplace), Form{Changes, 0, "$nodes"}},
-		{"restart", "kill nodes with SIGKILL and restart them at once", decodeRestart, Form{}},
-		{"restore-disk", "roll the disks of stopped nodes back to the copy from copy-disk", decodeRestoreDisk, Form{}},
+			decodeChange(kindReplace), Form{Changes, 0, "$nodes"}, Traits{}},
+		{"restart", "kill nodes with SIGKILL and restart them at once", decodeRestart, Form{}, Traits{Like: "kill"}},
+		{"restore-disk", "roll the disks of stopped nodes back to the copy from copy-disk", decodeRestoreDisk, Form{},
+			Traits{}},
 		{"rolling-restart", "restart nodes one after the other, each after the previous one is back",
-			decodeRolling, Form{Maintains, 1, "$nodes"}},
+			decodeRolling, Form{Maintains, 1, "$nodes"}, Traits{Like: "kill"}},
 		{"run", "run a command on a node; it must succeed: {command: pg_ctl promote -D /data, at: n2, within: 10s}",
-			decodeFields[Run], Form{}},
+			decodeFields[Run], Form{}, Traits{}},
 		{"slow-disk", "make each fsync take longer: {at: leader, by: 500ms}",
-			decodeFields[SlowDisk], Form{StrainsNodes, 2, "{at: $nodes, by: $time}"}},
+			decodeFields[SlowDisk], Form{StrainsNodes, 2, "{at: $nodes, by: $time}"}, Traits{Incidental: true}},
 		{"torn-power-loss", "a power loss that keeps a random part of the writes without fsync, as real disks can",
-			decodeTornPowerLoss, Form{}},
+			decodeTornPowerLoss, Form{}, Traits{Includes: "power-loss"}},
 		{"transfer", "make the leader transfer its leadership to another node",
-			decodeTransfer, Form{Maintains, 4, "one-follower"}},
+			decodeTransfer, Form{Maintains, 4, "one-follower"}, Traits{}},
 		{"upgrade", "restart nodes with another version or other settings, which stay: {at: all, to: NAME}",
-			decodeFields[Upgrade], Form{Changes, 0, "{at: $nodes, to: " + Original + "}"}},
+			decodeFields[Upgrade], Form{Changes, 0, "{at: $nodes, to: " + Original + "}"}, Traits{Includes: "kill"}},
 		{"wall-clock", "skew wall clocks: {at: leader, back: 20s}, or forward: 20s, or rate: 1.1",
-			decodeFields[WallClock], Form{StrainsNodes, 3, "{at: $nodes, $(back: 20s|back: 20s|forward: 20s|rate: 1.1)}"}},
+			decodeFields[WallClock], Form{StrainsNodes, 3, "{at: $nodes, $(back: 20s|back: 20s|forward: 20s|rate: 1.1)}"},
+			Traits{Lingers: true, MayExit: true}},
 	}
 }
 
@@ -175,6 +186,23 @@ func decodeFields[F any, P interface {
 	f := P(new(F))
 	d.Value(n, f)
 	return f
+}
+
+// Find returns the kind of fault with a name.
+func Find(name string) (kind Kind, ok bool) {
+	for _, k := range Kinds() {
+		if k.Name == name {
+			return k, true
+		}
+	}
+	return Kind{}, false
+}
+
+// ParseFault reads what Fault.String writes. It does not check the nodes.
+func ParseFault(text string) (Fault, error) {
+	var step Step
+	err := strictyaml.Decode(text, []byte("{"+text+"}"), &step).Err()
+	return step.Fault, err
 }
 
 // KindNames returns the names of all faults.

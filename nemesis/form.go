@@ -1,5 +1,7 @@
 package nemesis
 
+import "cmp"
+
 // Form is how `schism hunt` writes a fault. It is empty for faults that need knowledge of the
 // system, for those that a correct system may not survive, and for elections and restarts, which
 // other faults cause too.
@@ -11,6 +13,36 @@ type Form struct {
 	// Text is the YAML of the fault. $(a|b) is a choice, $nodes a selector, $time a time near the
 	// time-outs of the system, and $rate the speed of a clock that the system just tolerates.
 	Text string
+}
+
+// Traits say how a kind of fault relates to the others. A hunt decides by them, and not by names.
+type Traits struct {
+	// Like is another kind that shows much the same bugs. A finding that needs one needs either.
+	Like string
+	// Includes is a milder kind with a part of its effects, as a power loss includes a kill. Whoever
+	// excludes that one also excludes this one, unless this one has a Form of its own.
+	Includes string
+	// Isolation is a Form.Text after which no other node hears $nodes; empty: it has none.
+	Isolation string
+	// MayExit is true if a correct node may exit during the fault. That hides crashes.
+	MayExit bool
+	// Lingers is true if a node may exit long after the fault, so no later run may use its cluster.
+	// Faults of disks and changes of members linger anyway.
+	Lingers bool
+	// Incidental is true if the fault only makes a race more likely, and seldom causes one.
+	Incidental bool
+	// OnRequest is true if most correct systems do not promise to survive the fault. Corrupt passes the
+	// checksum of TCP: without TLS, it crashes etcd and makes ZooKeeper's servers diverge.
+	OnRequest bool
+}
+
+// Effects names what the fault does to a system, by the kinds that stand for each effect: kill and
+// power-loss for a power loss. The mildest comes first.
+func (k Kind) Effects() (effects []string) {
+	if milder, ok := Find(k.Traits.Includes); ok {
+		effects = milder.Effects()
+	}
+	return append(effects, cmp.Or(k.Traits.Like, k.Name))
 }
 
 // Class is what a fault does to a cluster. It decides which other faults can strike meanwhile.

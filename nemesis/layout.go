@@ -36,7 +36,7 @@ func (s *Step) outsiders(nodes []string) (names []string) {
 	if _, can := s.Fault.(withOutsiders); !can {
 		return nil
 	}
-	for _, selector := range s.selectors() {
+	for _, selector := range s.Selectors() {
 		if !selector.isWord() && selector.step() == "" && !slices.Contains(nodes, string(*selector)) {
 			names = append(names, string(*selector))
 		}
@@ -94,7 +94,7 @@ func (s *Step) checkPool(nodes []string, l history.Layout, d *strictyaml.Documen
 		return
 	}
 	pool, others := s.pool(nodes, l)
-	for _, selector := range s.selectors() {
+	for _, selector := range s.Selectors() {
 		at, hint := []any{selector, s.Fault, s}, "choose from "+strings.Join(pool, ", ")
 		switch name := string(*selector); {
 		case slices.Contains(nodes, name) && !slices.Contains(pool, name):

@@ -30,6 +30,40 @@ func (s Selector) step() string {
 	return ""
 }
 
+// NodesOfStep returns the selector that chooses the nodes of the step with a name again.
+func NodesOfStep(name string) Selector { return Selector("nodes of " + name) }
+
+// Rename gives the step with the name old another one, also wherever a step refers to it.
+func (s Schedule) Rename(old, name string) {
+	s.Each(func(step *Step) {
+		for _, use := range step.names() {
+			if *use == old {
+				*use = name
+			}
+		}
+		for _, selector := range step.Selectors() {
+			if selector.step() == old {
+				*selector = NodesOfStep(name)
+			}
+		}
+	})
+}
+
+// names returns the fields of the step that hold the name of a step, apart from its selectors.
+func (s *Step) names() []*string {
+	names := []*string{&s.Name, &s.End}
+	if s.Ask != nil {
+		names = append(names, &s.Ask.Name)
+	}
+	if s.Until.test == held || s.Until.test == answered {
+		names = append(names, &s.Until.name)
+	}
+	if f, ok := s.Fault.(*Failpoint); ok {
+		names = append(names, &f.UpTo)
+	}
+	return names
+}
+
 // name returns the name by which other steps refer to this one.
 func (s *Step) name() string {
 	if s.Ask != nil {
@@ -38,8 +72,8 @@ func (s *Step) name() string {
 	return s.Name
 }
 
-// selectors returns the selectors by which the step itself chooses nodes.
-func (s *Step) selectors() []*Selector {
+// Selectors returns the selectors by which the step itself chooses nodes. They point into the step.
+func (s *Step) Selectors() []*Selector {
 	if s.Ask != nil {
 		return []*Selector{&s.Ask.At}
 	}
@@ -94,7 +128,7 @@ func (s Schedule) checkNodesOf(names, nodes []string, d *strictyaml.Document) {
 	for _, p := range s.inOrder() {
 		count, others, again := 0, 0, []*Selector(nil)
 		seen := make(map[Selector]bool)
-		for _, selector := range p.What.selectors() {
+		for _, selector := range p.What.Selectors() {
 			if seen[*selector] && *selector != One {
 				continue
 			}

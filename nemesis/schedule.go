@@ -181,7 +181,7 @@ func (s *Step) Names(selectors ...Selector) bool {
 			return true
 		}
 	}
-	own := append(s.selectors(), s.Until.moment.selectors()...)
+	own := append(s.Selectors(), s.Until.moment.selectors()...)
 	return slices.ContainsFunc(own, func(own *Selector) bool { return slices.Contains(selectors, *own) })
 }
 

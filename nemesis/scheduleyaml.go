@@ -164,10 +164,7 @@ func (s *Step) checkFields(n *yaml.Node, had map[string]*yaml.Node, d *strictyam
 }
 
 func (s *Step) fault(f strictyaml.Field, known []string, d *strictyaml.Document) {
-	for _, kind := range Kinds() {
-		if kind.Name != f.Key.Value {
-			continue
-		}
+	if kind, ok := Find(f.Key.Value); ok {
 		if s.Fault != nil {
 			d.Fail(f.Key, "write two entries", "%s and %s are in one step, but a step has only one fault", kind.Name,
 				s.Fault.Kind())

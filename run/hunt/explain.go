@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/nemesis"
 )
 
 // A hunt sees no causes, only what a run had and what it showed. So a finding explains an anomaly
@@ -136,26 +137,10 @@ func (s *State) sameCause(f *Finding, has []string) *Finding {
 // ofFaults returns the traits that are no settings.
 func ofFaults(traits []string) []string { return slices.DeleteFunc(slices.Clone(traits), mayCause) }
 
-// effects returns what a kind of fault does to a system. Most bugs that one kind shows are also
-// shown by the other kinds with its effects.
-func effects(kind string) []string {
-	switch kind {
-	case "one-way", "cut", "pause", "delay", "loss", "rate-limit":
-		return []string{"partition"}
-	case "restart", "rolling-restart":
-		return []string{"kill"}
-	case "add", "remove":
-		return []string{"replace"}
-	case "upgrade":
-		return []string{"kill", kind}
-	case "power-loss":
-		return []string{"kill", kind}
-	case "torn-power-loss":
-		return []string{"kill", "power-loss", kind}
-	case "full-disk", "broken-disk": // the nodes restart afterwards
-		return []string{"kill", "broken-disk"}
-	}
-	return []string{kind}
+// effects returns what a kind of fault does to a system.
+func effects(name string) []string {
+	kind, _ := nemesis.Find(name)
+	return kind.Effects()
 }
 
 func faultTraits(s *small) (all []string) {
