@@ -46,7 +46,7 @@ func (s *Scenario) wayOut(missing, otherwise string) string {
 }
 
 // checkRuntime reports a program that the runtime or its network cannot run.
-func (s *Scenario) checkRuntime(d *strictyaml.Document) {
+func checkRuntime(s *Scenario, d *strictyaml.Document) {
 	c, program := &s.Cluster, s.Cluster.Options.Program("schism")
 	fixed := slices.IndexFunc(program.Ports, func(p cluster.Port) bool { return p.Number != 0 })
 	switch names := networkNames(); {
@@ -69,7 +69,7 @@ func (s *Scenario) usualChecks(first string) []string {
 
 // checkAbilities reports steps that need an ability which the system lacks. What needs its control
 // port is reported by checkControl.
-func (s *Scenario) checkAbilities(d *strictyaml.Document) {
+func checkAbilities(s *Scenario, d *strictyaml.Document) {
 	const choose = "name nodes, or use a selector such as one, minority or random(2)"
 	_, leader := s.Cluster.Options.(systems.Leader)
 	if leader && s.Cluster.GuessLeader {

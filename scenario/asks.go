@@ -25,7 +25,7 @@ func (s *Scenario) Asks() []*nemesis.Ask {
 }
 
 // checkAsks reports operations of the schedule that the workload does not have.
-func (s *Scenario) checkAsks(d *strictyaml.Document) {
+func checkAsks(s *Scenario, d *strictyaml.Document) {
 	kind, _ := workload.Find(s.Workload.Name) // another check reports an unknown workload
 	for _, a := range s.Asks() {
 		if kind.Mix[a.F] == 0 {
@@ -45,7 +45,7 @@ func (s *Scenario) checkAsks(d *strictyaml.Document) {
 }
 
 // checkNamed reports requirements and expectations for operations that the schedule does not have.
-func (s *Scenario) checkNamed(d *strictyaml.Document) {
+func checkNamed(s *Scenario, d *strictyaml.Document) {
 	f := make(map[string]string) // of the operation of that name
 	counted := make(map[string]bool)
 	s.Nemesis.Each(func(step *nemesis.Step) {
@@ -113,7 +113,7 @@ func (s *Scenario) FirstProcess() history.Process {
 }
 
 // checkControl reports steps that need a control port where there is none, and unknown failpoints.
-func (s *Scenario) checkControl(d *strictyaml.Document) {
+func checkControl(s *Scenario, d *strictyaml.Document) {
 	system, can := s.Cluster.Options.(systems.Controllable)
 	s.Nemesis.Each(func(step *nemesis.Step) {
 		if !step.FromWithin() {

@@ -16,56 +16,56 @@ import (
 
 // checks returns the checks of a complete scenario. Each reports mistakes that decoding a single
 // field cannot find. None changes the scenario, so their order does not matter.
-func (s *Scenario) checks() []func(*strictyaml.Document) {
-	all := []func(*strictyaml.Document){s.checkName, s.checkRuntimeName, s.checkSize}
+func checks(s *Scenario) []func(*Scenario, *strictyaml.Document) {
+	all := []func(*Scenario, *strictyaml.Document){checkName, checkRuntimeName, checkSize}
 	if s.Cluster.sized() { // these need the nodes
 		all = append(all,
-			s.checkPods, s.checkPort, s.checkSystem, s.checkRuntime, s.checkDriver, s.Workload.check, s.checkWatchers,
-			s.checkSchedule, s.checkAbilities, s.checkPlaces, s.checkAsks, s.checkClient, s.checkTraces, s.checkProgram,
-			s.checkControl, s.checkIsolation, s.checkNames, s.checkLimits, s.checkStaleness, s.checkRequire,
-			s.checkLayout, s.checkMembers, s.checkUpgrades)
+			checkPods, checkPort, checkSystem, checkRuntime, checkDriver, checkWorkload, checkWatchers,
+			checkSchedule, checkAbilities, checkPlaces, checkAsks, checkClient, checkTraces, checkProgram,
+			checkControl, checkIsolation, checkNames, checkLimits, checkStaleness, checkRequire,
+			checkLayout, checkMembers, checkUpgrades)
 	}
-	return append(all, s.checkVariables)
+	return append(all, checkVariables)
 }
 
 var scenarioName = lazy.Regexp(`^[a-z0-9][a-z0-9-]{0,59}$`)
 
-func (s *Scenario) checkName(d *strictyaml.Document) {
+func checkName(s *Scenario, d *strictyaml.Document) {
 	if !scenarioName().MatchString(s.Name) {
 		d.Errorf("name: stale-read, for example; it names the run directory", []any{&s.Name},
 			"the scenario needs a name of lower-case letters, digits and hyphens, found %q", s.Name)
 	}
 }
 
-func (s *Scenario) checkRuntimeName(d *strictyaml.Document) {
+func checkRuntimeName(s *Scenario, d *strictyaml.Document) {
 	if runtime, names := &s.Cluster.Runtime, RuntimeNames(); !slices.Contains(names, *runtime) {
 		d.Errorf(strictyaml.DidYouMean(*runtime, names), []any{runtime}, "unknown runtime %q", *runtime)
 	}
 }
 
-func (s *Scenario) checkSize(d *strictyaml.Document) {
+func checkSize(s *Scenario, d *strictyaml.Document) {
 	if c := &s.Cluster; !c.sized() && c.selection == nil { // else findPods has reported why there are no nodes
 		d.Errorf(fmt.Sprintf("1 to %d", MaxNodes), []any{&c.Nodes, c}, "a cluster of %d nodes", c.Nodes)
 	}
 }
 
-func (s *Scenario) checkSystem(d *strictyaml.Document) {
+func checkSystem(s *Scenario, d *strictyaml.Document) {
 	if !s.Client.recorded { // else it was checked before the run
 		s.Cluster.Options.Check(d)
 	}
 }
 
-func (s *Scenario) checkSchedule(d *strictyaml.Document) {
+func checkSchedule(s *Scenario, d *strictyaml.Document) {
 	s.Nemesis.CheckIn(s.Nodes(), s.Layout(), s.Workload.Duration, d)
 }
 
-func (s *Scenario) checkVariables(d *strictyaml.Document) {
+func checkVariables(s *Scenario, d *strictyaml.Document) {
 	if !s.Client.recorded { // to judge a run needs no password
 		d.CheckVariables("cluster", "client", "nemesis")
 	}
 }
 
-func (s *Scenario) checkIsolation(d *strictyaml.Document) {
+func checkIsolation(s *Scenario, d *strictyaml.Document) {
 	m, err := judge.FindModel(s.ModelName())
 	if err != nil || s.Isolation == "" { // another check reports an unknown workload
 		return
@@ -78,7 +78,7 @@ func (s *Scenario) checkIsolation(d *strictyaml.Document) {
 	}
 }
 
-func (s *Scenario) checkNames(d *strictyaml.Document) {
+func checkNames(s *Scenario, d *strictyaml.Document) {
 	if len(s.Checks) == 0 {
 		d.Errorf("leave it out for the usual ones", []any{&s.Checks}, "a run without a check proves nothing")
 	}
@@ -119,7 +119,7 @@ func (s *Scenario) checkNames(d *strictyaml.Document) {
 	}
 }
 
-func (s *Scenario) checkRequire(d *strictyaml.Document) {
+func checkRequire(s *Scenario, d *strictyaml.Document) {
 	var kinds []string
 	s.Nemesis.Each(func(step *nemesis.Step) {
 		if step.Fault != nil {
@@ -131,7 +131,7 @@ func (s *Scenario) checkRequire(d *strictyaml.Document) {
 	} else if none := s.Workload.Retry == "" || s.Workload.Retry == workload.RetryNone; r.Retried > 0 && none {
 		d.Errorf("retry: same-identity, in the workload", []any{&r.Retried, r}, "clients that try once retry nothing")
 	}
-	s.checkNamed(d)
+	checkNamed(s, d)
 	for i := range s.Require.Refused {
 		if node := &s.Require.Refused[i]; !slices.Contains(s.Nodes(), *node) {
 			d.Errorf(strictyaml.DidYouMean(*node, s.Nodes()), []any{node}, "there is no node %q", *node)

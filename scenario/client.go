@@ -195,7 +195,7 @@ func (s *Scenario) clientPort() (number int, at any) {
 }
 
 // checkPort reports a port for clients that is invalid, or that the system does not need.
-func (s *Scenario) checkPort(d *strictyaml.Document) {
+func checkPort(s *Scenario, d *strictyaml.Document) {
 	_, needed := s.Cluster.external()
 	switch port, at := s.clientPort(); {
 	case port < 0 || port > 65535:
@@ -205,15 +205,15 @@ func (s *Scenario) checkPort(d *strictyaml.Document) {
 	}
 }
 
-func (s *Scenario) checkDriver(d *strictyaml.Document) {
+func checkDriver(s *Scenario, d *strictyaml.Document) {
 	if driver, can := s.Client.Options.(clients.Checker); can {
 		driver.Check(d)
 	}
-	s.checkRequests(d)
+	checkRequests(s, d)
 }
 
 // checkProgram reports a client without a port that is no driver, and what it cannot do.
-func (s *Scenario) checkProgram(d *strictyaml.Document) {
+func checkProgram(s *Scenario, d *strictyaml.Document) {
 	port, who := s.Client.namedPort(), "requests"
 	if port == nil {
 		return
@@ -244,7 +244,7 @@ func (s *Scenario) checkProgram(d *strictyaml.Document) {
 }
 
 // checkClient reports operations of the workload and the schedule that the driver does not support.
-func (s *Scenario) checkClient(d *strictyaml.Document) {
+func checkClient(s *Scenario, d *strictyaml.Document) {
 	kind, ok := workload.Find(s.Workload.Name)
 	if !ok || s.Client.Options == nil {
 		return // another check reports it
@@ -264,7 +264,7 @@ func (s *Scenario) checkClient(d *strictyaml.Document) {
 			"the driver %s does not support the workload %s", driver, kind.Name)
 		return
 	}
-	s.checkSizes(driver, d)
+	checkSizes(s, driver, d)
 	if _, can := s.Client.Options.(clients.Aborter); s.Workload.Aborts > 0 && !can {
 		d.Errorf("leave it out", []any{&s.Workload.Aborts, &s.Workload},
 			"the driver %s does not support aborts", driver)
@@ -286,7 +286,7 @@ func (s *Scenario) checkClient(d *strictyaml.Document) {
 }
 
 // checkSizes reports large values that the driver cannot store.
-func (s *Scenario) checkSizes(driver string, d *strictyaml.Document) {
+func checkSizes(s *Scenario, driver string, d *strictyaml.Document) {
 	w := &s.Workload
 	_, can := s.Client.Options.(clients.Sizer)
 	_, ofUser := s.Client.Options.(clients.UserSizer)

@@ -32,7 +32,7 @@ func (s *Scenario) completeRequests() {
 }
 
 // checkRequests reports mistakes in the requests of the client and of the cluster.
-func (s *Scenario) checkRequests(d *strictyaml.Document) {
+func checkRequests(s *Scenario, d *strictyaml.Document) {
 	if s.Client.recorded { // they were checked before the run
 		return
 	}

@@ -65,7 +65,7 @@ func (c *ClusterSpec) findPods(d *strictyaml.Document) {
 var secretPath = lazy.Regexp(`^[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*$`)
 
 // checkPods reports what cannot be in cluster.kubernetes.
-func (s *Scenario) checkPods(d *strictyaml.Document) {
+func checkPods(s *Scenario, d *strictyaml.Document) {
 	place := &s.Cluster.Kubernetes
 	for i, secret := range place.PullSecrets {
 		if !secretPath().MatchString(secret) {
@@ -94,7 +94,7 @@ func (s *Scenario) checkPods(d *strictyaml.Document) {
 }
 
 // checkTraces reports a driver that would leave something in a database that stays.
-func (s *Scenario) checkTraces(d *strictyaml.Document) {
+func checkTraces(s *Scenario, d *strictyaml.Document) {
 	if s.Cluster.Kubernetes.Namespace == "" {
 		return
 	}

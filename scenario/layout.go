@@ -109,11 +109,11 @@ func (s *Scenario) clientPortName() string {
 }
 
 // checkLayout reports clients-at and data-at that name no nodes, or that do not fit together.
-func (s *Scenario) checkLayout(d *strictyaml.Document) {
+func checkLayout(s *Scenario, d *strictyaml.Document) {
 	c := &s.Cluster
-	s.checkList(c.clientsAt, nil, d)
+	checkList(s, c.clientsAt, nil, d)
 	for i, group := range c.dataAt {
-		s.checkList(group, slices.Concat(c.dataAt[:i]...), d)
+		checkList(s, group, slices.Concat(c.dataAt[:i]...), d)
 	}
 	if len(c.clientsAt) > 0 && len(c.dataAt) == 0 {
 		d.Errorf("add data-at: [a, b, c], or data-at: [[a, b, c], [d, e, f]] if the system needs a majority of each list",
@@ -126,7 +126,7 @@ func (s *Scenario) checkLayout(d *strictyaml.Document) {
 }
 
 // checkList reports names that are no nodes, or that are there twice.
-func (s *Scenario) checkList(list, earlier nemesis.Group, d *strictyaml.Document) {
+func checkList(s *Scenario, list, earlier nemesis.Group, d *strictyaml.Document) {
 	for i := range list {
 		switch at := []any{&list[i], &s.Cluster}; {
 		case !slices.Contains(s.Nodes(), string(list[i])):

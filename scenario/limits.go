@@ -22,7 +22,7 @@ func (s *Scenario) LivenessLimits() liveness.Limits {
 	return l
 }
 
-func (s *Scenario) checkLimits(d *strictyaml.Document) {
+func checkLimits(s *Scenario, d *strictyaml.Document) {
 	s.Timeouts.check(d)
 	l := &s.Limits
 	if !d.Has(l) {
@@ -37,7 +37,7 @@ func (s *Scenario) checkLimits(d *strictyaml.Document) {
 		}
 	}
 	for i := range l.Service {
-		s.checkService(&l.Service[i], d)
+		checkService(s, &l.Service[i], d)
 	}
 	missing := s.lacks("one-leader") // a limit needs the same abilities
 	for _, n := range []*int{l.LeaderChanges, l.TermGrowth} {
@@ -51,7 +51,7 @@ func (s *Scenario) checkLimits(d *strictyaml.Document) {
 	}
 }
 
-func (s *Scenario) checkService(of *liveness.Service, d *strictyaml.Document) {
+func checkService(s *Scenario, of *liveness.Service, d *strictyaml.Document) {
 	if of.Unavailable <= 0 {
 		d.Errorf("write unavailable: 2s", []any{&of.Unavailable, of}, "the limit must be greater than 0")
 	}
@@ -68,7 +68,7 @@ func (s *Scenario) checkService(of *liveness.Service, d *strictyaml.Document) {
 }
 
 // checkStaleness reports useless limits, and limits that no check uses.
-func (s *Scenario) checkStaleness(d *strictyaml.Document) {
+func checkStaleness(s *Scenario, d *strictyaml.Document) {
 	l := &s.Staleness
 	if !d.Has(l) {
 		return

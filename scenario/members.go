@@ -63,7 +63,7 @@ func (s *Scenario) Membership() nemesis.Membership {
 }
 
 // checkMembers reports spares and steps for a cluster whose members cannot change.
-func (s *Scenario) checkMembers(d *strictyaml.Document) {
+func checkMembers(s *Scenario, d *strictyaml.Document) {
 	c := &s.Cluster
 	_, external := c.external()
 	switch at := []any{&c.spares, c}; {
@@ -77,7 +77,7 @@ func (s *Scenario) checkMembers(d *strictyaml.Document) {
 	case len(s.Layout().Founders(s.Nodes()).Nodes) == 0:
 		d.Errorf("remove one from the spares", at, "all nodes are spares")
 	default:
-		s.checkChangeable("spares", at, d)
+		checkChangeable(s, "spares", at, d)
 	}
 	if p, ok := commands.Without(c.Options).(*program.Settings); ok && s.Membership() != nil && d.Failures() == 0 {
 		p.CheckAdded(d)
@@ -89,7 +89,7 @@ func (s *Scenario) checkMembers(d *strictyaml.Document) {
 			return
 		}
 		at := []any{step.Fault, step}
-		if s.checkChangeable(step.Fault.String(), at, d) && step.Fault.Kind() == "add" && !free {
+		if checkChangeable(s, step.Fault.String(), at, d) && step.Fault.Kind() == "add" && !free {
 			d.Errorf("write spares: 1 under cluster, or remove a node first", at, "%s: all nodes are members", step.Fault)
 		}
 	})
@@ -98,7 +98,7 @@ func (s *Scenario) checkMembers(d *strictyaml.Document) {
 	}
 }
 
-func (s *Scenario) checkChangeable(what string, at []any, d *strictyaml.Document) bool {
+func checkChangeable(s *Scenario, what string, at []any, d *strictyaml.Document) bool {
 	c := &s.Cluster
 	_, described := c.Options.(interface{ Name() string })
 	_, controlled := c.Options.(systems.Controllable)

@@ -37,7 +37,7 @@ func (s *Scenario) named(g nemesis.Group) []string {
 
 // checkPlaces reports places that clients cannot have, and what a run requires of nodes without
 // such clients.
-func (s *Scenario) checkPlaces(d *strictyaml.Document) {
+func checkPlaces(s *Scenario, d *strictyaml.Document) {
 	nodes, w := s.Nodes(), &s.Workload
 	for _, g := range []*nemesis.Group{&w.ReadsAt, &w.WritesAt} {
 		for i := range *g {

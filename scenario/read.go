@@ -97,8 +97,8 @@ func (s *Scenario) parse(
 	d := s.decode(file, data, variant, vary, set...)
 	if d.Failures() == 0 {
 		s.complete(d)
-		for _, check := range s.checks() {
-			check(d)
+		for _, check := range checks(s) {
+			check(s, d)
 		}
 	}
 	if err := d.Err(); err != nil {

@@ -117,8 +117,8 @@ func TestChecks_ChangeNothing(t *testing.T) {
 		s, d := src.completed(t)
 		before, after := make(map[string]string), make(map[string]string)
 		snapshot(before, "", reflect.ValueOf(s))
-		for _, check := range s.checks() {
-			check(d)
+		for _, check := range checks(s) {
+			check(s, d)
 		}
 		snapshot(after, "", reflect.ValueOf(s))
 		if !maps.Equal(before, after) {
@@ -136,18 +136,18 @@ func TestChecks_AnyOrder(t *testing.T) {
 		}
 		return slices.Sorted(strings.SplitSeq(all.Error(), "\n"))
 	}
-	count := len(Defaults().checks())
+	count := len(checks(Defaults()))
 	found := make([]bool, count)
 	for _, src := range brokenSources(t) {
 		s, forward := src.completed(t)
-		for i, check := range s.checks() {
+		for i, check := range checks(s) {
 			before := forward.Failures()
-			check(forward)
+			check(s, forward)
 			found[i] = found[i] || forward.Failures() > before
 		}
 		s, backward := src.completed(t)
-		for _, check := range slices.Backward(s.checks()) {
-			check(backward)
+		for _, check := range slices.Backward(checks(s)) {
+			check(s, backward)
 		}
 		if want, got := mistakes(forward), mistakes(backward); !slices.Equal(got, want) {
 			t.Errorf("%s\nin order: %q\nin reverse: %q", src.text, want, got)

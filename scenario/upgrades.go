@@ -119,7 +119,7 @@ func (s *Scenario) Upgrades(binary string) map[string]cluster.Program {
 }
 
 // checkUpgrades reports upgrades that are wrong or change nothing, and steps that name none.
-func (s *Scenario) checkUpgrades(d *strictyaml.Document) {
+func checkUpgrades(s *Scenario, d *strictyaml.Document) {
 	c, names := &s.Cluster, []string{nemesis.Original}
 	for _, u := range c.upgrades {
 		names = append(names, u.name)

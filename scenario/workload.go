@@ -67,7 +67,8 @@ const (
 	maxDuration = 7 * 24 * time.Hour
 )
 
-func (w *WorkloadSpec) check(d *strictyaml.Document) {
+func checkWorkload(s *Scenario, d *strictyaml.Document) {
+	w := &s.Workload
 	kind, ok := workload.Find(w.Name)
 	if !ok {
 		hint := strictyaml.DidYouMean(w.Name, workload.Names())
@@ -145,7 +146,7 @@ func (w WorkloadSpec) Size() (bytes int, mixed bool) {
 }
 
 // checkWatchers reports watchers that have nothing to read, or leave a node without other clients.
-func (s *Scenario) checkWatchers(d *strictyaml.Document) {
+func checkWatchers(s *Scenario, d *strictyaml.Document) {
 	w, nodes := &s.Workload, len(s.serving())
 	if !w.Watchers {
 		return
