@@ -7,6 +7,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -60,61 +61,10 @@ Existing files are kept unless you add --force.`,
 			if example != "" {
 				return writeExample(cmd.OutOrStdout(), example, dir, force)
 			}
-			named := cmp.Or(s.Binary, s.Image, s.System) != ""
-			if len(args) == 0 && !named {
-				if file := compose.FileIn("."); file != "" {
-					args = []string{file}
-				}
-			}
-			if (len(args) == 1) == named {
-				return errors.New("name one of these: a compose file, --binary, --image, --system or --example")
-			}
-			var err error
-			if client != "" {
-				if s.client, err = findLanguage(client); err != nil {
-					return err
-				}
-			}
-			if len(args) == 1 {
-				err = s.fromCompose(cmd.Context(), args[0], dir)
-			} else if s.Binary != "" {
-				err = s.fromBinary(cmd.Context(), dir)
-			} else if s.Image != "" {
-				err = s.fromImage(cmd.Context())
-			} else {
-				err = s.fromSystem()
-			}
-			if err != nil {
+			if err := s.inspect(cmd.Context(), args, client, dir); err != nil {
 				return err
 			}
-			files, err := s.files()
-			if err != nil {
-				return err
-			}
-			if err := writeNew(dir, files, force); err != nil {
-				return err
-			}
-			out := cmd.OutOrStdout()
-			for _, f := range files {
-				fmt.Fprintf(out, "wrote %s: %s\n", filepath.Join(dir, f.name), f.about)
-			}
-			if s.Found != nil && s.Found.Login.Variable != "" { // the commands below set it
-				if err := os.Setenv(s.Found.Login.Variable, "-"); err != nil {
-					return err
-				}
-			}
-			open := changes(filepath.Join(dir, files[0].name), files[0].content)
-			if _, err := scenario.Load(filepath.Join(dir, files[0].name)); err != nil {
-				open = append(open, err.Error())
-			}
-			if len(open) > 0 {
-				fmt.Fprintf(out, "\nDecide about this before the first run:\n%s\n", strings.Join(open, "\n"))
-			}
-			fmt.Fprintf(out, "\nnext:\n")
-			for _, line := range s.next(dir) {
-				fmt.Fprintf(out, "  %s\n", line)
-			}
-			return nil
+			return s.write(cmd.OutOrStdout(), dir, force)
 		},
 	}
 	cmd.Flags().StringVar(&s.Binary, "binary", "", "the program of a node: a path, or a name on the PATH")
@@ -130,6 +80,65 @@ Existing files are kept unless you add --force.`,
 	completeWith(cmd, "client", languageNames)
 	completeWith(cmd, "example", builtinNames)
 	return cmd
+}
+
+// inspect learns about the system from the one source that the user has named.
+func (s *starter) inspect(ctx context.Context, args []string, client, dir string) (err error) {
+	named := cmp.Or(s.Binary, s.Image, s.System) != ""
+	if len(args) == 0 && !named {
+		if file := compose.FileIn("."); file != "" {
+			args = []string{file}
+		}
+	}
+	if (len(args) == 1) == named {
+		return errors.New("name one of these: a compose file, --binary, --image, --system or --example")
+	}
+	if client != "" {
+		if s.client, err = findLanguage(client); err != nil {
+			return err
+		}
+	}
+	switch {
+	case len(args) == 1:
+		return s.fromCompose(ctx, args[0], dir)
+	case s.Binary != "":
+		return s.fromBinary(ctx, dir)
+	case s.Image != "":
+		return s.fromImage(ctx)
+	}
+	return s.fromSystem()
+}
+
+// write writes the files, and tells the user what to do next.
+func (s *starter) write(out io.Writer, dir string, force bool) error {
+	files, err := s.files()
+	if err != nil {
+		return err
+	}
+	if err := writeNew(dir, files, force); err != nil {
+		return err
+	}
+	for _, f := range files {
+		fmt.Fprintf(out, "wrote %s: %s\n", filepath.Join(dir, f.name), f.about)
+	}
+	if s.Found != nil && s.Found.Login.Variable != "" { // the scenario loads only if it is set
+		if err := os.Setenv(s.Found.Login.Variable, "-"); err != nil {
+			return err
+		}
+	}
+	file := filepath.Join(dir, files[0].name)
+	open := changes(file, files[0].content)
+	if _, err := scenario.Load(file); err != nil {
+		open = append(open, err.Error())
+	}
+	if len(open) > 0 {
+		fmt.Fprintf(out, "\nDecide about this before the first run:\n%s\n", strings.Join(open, "\n"))
+	}
+	fmt.Fprintf(out, "\nnext:\n")
+	for _, line := range s.next(dir) {
+		fmt.Fprintf(out, "  %s\n", line)
+	}
+	return nil
 }
 
 func systemChoices() []string {

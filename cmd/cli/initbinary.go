@@ -42,7 +42,8 @@ func (s *starter) fromBinary(ctx context.Context, dir string) error {
 	if dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}
-	if s.Binary, err = filepath.Rel(dir, path); !strings.Contains(s.Binary, "/") {
+	s.Binary, err = filepath.Rel(dir, path)
+	if !strings.Contains(s.Binary, "/") {
 		s.Binary = "./" + s.Binary
 	}
 	return err

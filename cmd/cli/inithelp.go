@@ -51,7 +51,8 @@ func firstOutput(ctx context.Context, dir, binary, flag string) (string, error) 
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	err = cmd.Start()
-	if out.Close(); err != nil {
+	out.Close()
+	if err != nil {
 		return "", err
 	}
 	defer context.AfterFunc(ctx, func() { in.Close() })()
