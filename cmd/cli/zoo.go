@@ -190,12 +190,19 @@ func bundled(path string, set ...string) (*scenario.Scenario, error) {
 	return scenario.Parse(path, text, set...)
 }
 
+// zooTable returns the results, and below them a line for each control that was repeated.
 func zooTable(rows []*suite.ZooRow) string {
 	cells := [][]string{{"", "defect", "found", "after", "runs", "anomalies", "control", "mixed", "", "by"}}
+	repeats := ""
 	for _, r := range rows {
 		cells = append(cells, zooCells(r))
+		for _, e := range append([]*suite.Entry{r.Control}, r.Mixed...) {
+			if e != nil && e.First != nil {
+				repeats += e.Name() + "  " + strings.Join(e.Notes(), "  ") + "\n"
+			}
+		}
 	}
-	return table(cells)
+	return table(cells) + repeats
 }
 
 // zooCells returns the cells of a row: mark, defect, whether its own scenario found it, after how
