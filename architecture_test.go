@@ -24,7 +24,6 @@ var imports = []struct {
 	{"schism/docs/...", []string{"schism", "schism/cmd/cli"}},
 	{"schism/internal/testenv", []string{}},
 	{"schism/internal/lazy", []string{}},
-	{"schism/internal/yamlnode", []string{}},
 	{"schism/internal/logline", []string{}},
 	{"schism/internal/browse", []string{"schism/checker/...", "schism/history", "schism/internal/logline",
 		"schism/run/hunt"}},
@@ -36,7 +35,7 @@ var imports = []struct {
 	{"schism/internal/secrets", []string{}},
 	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
 	{"schism/internal/wait", []string{}},
-	{"schism/internal/waiting", []string{}},
+	{"schism/internal/pending", []string{}},
 	{"schism/internal/netns", []string{"schism/cluster", "schism/cluster/disk", "schism/docker/mesh",
 		"schism/docker/netagent"}},
 	{"schism/internal/trial", []string{"schism/history", "schism/workload"}},
@@ -133,7 +132,7 @@ var imports = []struct {
 
 // anywhere has the small packages that any part of the tester may import.
 var anywhere = []string{"schism/internal/lazy", "schism/internal/noproxy", "schism/internal/reasons",
-	"schism/internal/secrets", "schism/internal/wait", "schism/internal/waiting", "schism/internal/yamlnode"}
+	"schism/internal/secrets", "schism/internal/wait", "schism/internal/pending"}
 
 // The core is a pure function of its inputs: no clock, no disk, no network.
 var pure = map[string][]string{

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/pending"
 	"schism/internal/reasons"
-	"schism/internal/waiting"
 )
 
 const (
@@ -39,7 +39,7 @@ func SetUp(
 				count.Add(n.Name, "", err.Error())
 			}
 		}
-		waiting.Seen(ctx, count.ByNode())
+		pending.Seen(ctx, count.ByNode())
 		select {
 		case <-time.After(setupPause):
 		case <-ctx.Done():

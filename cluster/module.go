@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"schism/internal/lazy"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // Module is a program of a Go module, which this machine can compile where no registry has its
@@ -65,7 +65,7 @@ func (m Module) Compile(
 	if binary, ok := m.Compiled(architecture); ok {
 		return binary, nil
 	}
-	ctx, done := waiting.For(ctx, "Go to compile "+m.Command)
+	ctx, done := pending.For(ctx, "Go to compile "+m.Command)
 	defer done()
 	select {
 	case compiling <- struct{}{}:

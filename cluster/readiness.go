@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // Readiness is the readiness check of a node. All ports must accept connections, whatever else is
@@ -48,13 +48,13 @@ const longestPoll = 100 * time.Millisecond
 // closed. The error says what was missing when the time was up.
 func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <-chan struct{}) error {
 	within := cmp.Or(p.Ready.Within, time.Minute)
-	ctx, done := waiting.ForNode(ctx, node, "to become ready")
+	ctx, done := pending.ForNode(ctx, node, "to become ready")
 	defer done()
 	limited, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	missing := errors.New("no attempt was completed")
 	for pause := 2 * time.Millisecond; ; pause = min(2*pause, longestPoll) {
-		waiting.Seen(ctx, attempt{time.Now(), missing})
+		pending.Seen(ctx, attempt{time.Now(), missing})
 		err := p.setUp(limited, c, node)
 		if err == nil {
 			err = p.CheckReady(limited, c, node)

@@ -21,13 +21,13 @@ import (
 	"schism/cluster"
 	"schism/docker/mesh"
 	"schism/internal/lazy"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // command runs the command docker on this engine, with these variables. Its output goes to log.
 func (r *Runtime) command(ctx context.Context, env []string, stdin io.Reader, log io.Writer, args ...string) error {
 	var said output
-	waiting.Seen(ctx, &said)
+	pending.Seen(ctx, &said)
 	cmd := exec.CommandContext(ctx, "docker", args...)
 	cmd.Stdin = stdin
 	cmd.Stdout = io.MultiWriter(log, &said)
@@ -99,7 +99,7 @@ func (r *Runtime) pullIfMissing(ctx context.Context, name string, log func(strin
 		return err
 	}
 	log("the Docker engine has no image %s, and pulls it", name)
-	ctx, done := waiting.For(ctx, "the pull of the image "+name)
+	ctx, done := pending.For(ctx, "the pull of the image "+name)
 	defer done()
 	login := "log in with `docker login`"
 	if r.usesCommand() {

@@ -22,7 +22,7 @@ import (
 	"schism/cluster"
 	"schism/docker/mesh"
 	"schism/internal/nodeset"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // upTime bounds `docker compose up`, which waits for the dependencies between services.
@@ -317,7 +317,7 @@ func (c *Cluster) composeWith(ctx context.Context, project *types.Project, args 
 	if err != nil {
 		return err
 	}
-	ctx, done := waiting.For(ctx, "`docker compose "+args[0]+"`")
+	ctx, done := pending.For(ctx, "`docker compose "+args[0]+"`")
 	defer done()
 	log, err := os.OpenFile(filepath.Join(c.spec.Dir, "compose.log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {

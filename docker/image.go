@@ -21,7 +21,7 @@ import (
 	"github.com/moby/patternmatcher/ignorefile"
 
 	"schism/cluster"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // Where things are inside the images.
@@ -171,7 +171,7 @@ func (r *Runtime) ensureImage(
 	if !errdefs.IsNotFound(err) {
 		return "", fmt.Errorf("cannot look for image %s: %w", name, err)
 	}
-	ctx, done := waiting.For(ctx, "the build of the image "+name)
+	ctx, done := pending.For(ctx, "the build of the image "+name)
 	defer done()
 	began := time.Now()
 	reader, writer := io.Pipe()

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // The engine may belong to another platform than this program: that of a Mac runs Linux. The agent
@@ -78,7 +78,7 @@ func isStatic(program string) bool {
 }
 
 func programFor(ctx context.Context, architecture string, log func(string, ...any)) (string, error) {
-	ctx, done := waiting.For(ctx, "a build of schism for linux/"+architecture)
+	ctx, done := pending.For(ctx, "a build of schism for linux/"+architecture)
 	defer done()
 	making.Lock()
 	defer making.Unlock()

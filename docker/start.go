@@ -18,7 +18,7 @@ import (
 	"schism/docker/mesh"
 	"schism/internal/lazy"
 	"schism/internal/nodeset"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // firstPort is that of a program's first port; the others follow. Every node has an address of its
@@ -52,7 +52,7 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 			return nil, err
 		}
 	}
-	waiting.Next(ctx, "Docker to remove what dead runs have left")
+	pending.Next(ctx, "Docker to remove what dead runs have left")
 	if err := r.sweep(ctx, spec.Log); err != nil {
 		spec.Log("not all leftovers of dead runs could be removed: %v", err)
 	}
@@ -65,11 +65,11 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 		err = spec.Program.NeedsContainers()
 	}
 	if err == nil {
-		waiting.Next(ctx, "Docker to prepare the images and the network")
+		pending.Next(ctx, "Docker to prepare the images and the network")
 		err = c.bringUp(ctx)
 	}
 	if err != nil {
-		waiting.Next(ctx, "Docker to remove the cluster, which did not start")
+		pending.Next(ctx, "Docker to remove the cluster, which did not start")
 		// The caller's context may be what ended the start.
 		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
 		defer cancel()
@@ -114,7 +114,7 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 
 // allReady calls ready for each node, and returns when every node is ready.
 func (c *Cluster) allReady(ctx context.Context, ready func(*node, context.Context) error) error {
-	waiting.Next(ctx, "Docker to start the nodes")
+	pending.Next(ctx, "Docker to start the nodes")
 	if err := c.join(ctx); err != nil {
 		return err
 	}
@@ -165,8 +165,8 @@ func (c *Cluster) usualHolder(n *node) holderSetup {
 
 // startHolders returns when all agents are ready, and this machine can reach them.
 func (c *Cluster) startHolders(ctx context.Context, image string, setup func(*node) holderSetup) error {
-	waiting.Next(ctx, "Docker to start the agents of the nodes")
-	defer waiting.Next(ctx, "Docker to create the containers of the nodes")
+	pending.Next(ctx, "Docker to start the agents of the nodes")
+	defer pending.Next(ctx, "Docker to create the containers of the nodes")
 	var err error
 	if c.self, err = c.runtime.ownContainer(ctx); err != nil {
 		return err

@@ -16,8 +16,8 @@ import (
 	"schism/cluster"
 	"schism/docker/mesh"
 	"schism/internal/nodeset"
+	"schism/internal/pending"
 	"schism/internal/wait"
-	"schism/internal/waiting"
 )
 
 // Cluster is the pods of a run. It implements cluster.Cluster.
@@ -72,17 +72,17 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	waiting.Next(ctx, "the agents of the nodes to start")
+	pending.Next(ctx, "the agents of the nodes to start")
 	if err := c.startAgents(ctx); err != nil {
 		return err
 	}
 	c.spec.Log("%d pods on %d machines, with their agents after %v", len(c.nodes), len(c.agents),
 		time.Since(began).Round(time.Millisecond))
-	waiting.Next(ctx, "the first probes between the pods")
+	pending.Next(ctx, "the first probes between the pods")
 	if err := c.checkProbes(ctx, cluster.AllLinks(c.Nodes()), firstProbe); err != nil {
 		c.spec.Log("! %v", err) // faults of processes and clocks still work
 	}
-	waiting.Next(ctx, "the nodes to start")
+	pending.Next(ctx, "the nodes to start")
 	for _, name := range c.spec.Spares {
 		n, _ := c.node(name) // the nodes are those of the spec
 		if err := n.program.begin(ctx); err != nil {
@@ -173,11 +173,11 @@ const podPoll = 200 * time.Millisecond
 func (c *Cluster) awaitPod(ctx context.Context, namespace, name string) (*pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, startTime)
 	defer cancel()
-	ctx, done := waiting.ForNode(ctx, name, "to run as a pod")
+	ctx, done := pending.ForNode(ctx, name, "to run as a pod")
 	defer done()
 	missing := "the API server did not answer"
 	for {
-		waiting.Seen(ctx, missing)
+		pending.Seen(ctx, missing)
 		var seen pod
 		err := c.runtime.API.call(ctx, "GET", podPath(namespace, name), nil, &seen)
 		if err == nil && seen.runs() {

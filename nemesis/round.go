@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"schism/clock"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 var errEnded = errors.New("the run ended before it struck")
@@ -184,7 +184,7 @@ func (n *Nemesis) newLife(step Step) *life {
 func (r *round) await(
 	ctx context.Context, c Condition, within time.Duration, known knownLeaders,
 ) (knownLeaders, error) {
-	ctx, done := waiting.For(ctx, fmt.Sprintf("`until: %s`, %v at most", c, within.Round(time.Second)))
+	ctx, done := pending.For(ctx, fmt.Sprintf("`until: %s`, %v at most", c, within.Round(time.Second)))
 	defer done()
 	if !c.ofLeaders() {
 		err := r.n.awaitCondition(ctx, c, within, r.mark)

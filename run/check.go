@@ -22,7 +22,7 @@ import (
 	"schism/checker/report"
 	"schism/configs/strictyaml"
 	"schism/history"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/scenario"
 )
 
@@ -102,7 +102,7 @@ type judgedRun struct {
 }
 
 func judgeRun(ctx context.Context, dir history.RunDir) (*judgedRun, error) {
-	waiting.Next(ctx, "the history to load")
+	pending.Next(ctx, "the history to load")
 	s, err := scenario.LoadRecorded(dir.Scenario())
 	if err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func judgeRun(ctx context.Context, dir history.RunDir) (*judgedRun, error) {
 }
 
 func (j *judgedRun) write(ctx context.Context) error {
-	waiting.Next(ctx, "the report to be written")
+	pending.Next(ctx, "the report to be written")
 	return errors.Join(logStacks(j.dir, j.result), writeResult(j.dir, j.result), writeReport(j.dir, j.s, j.h, j.result))
 }
 

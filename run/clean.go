@@ -7,7 +7,7 @@ import (
 	"io"
 
 	"schism/cluster"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/scenario"
 )
 
@@ -62,7 +62,7 @@ func cleanEach(
 		if _, cleans := r.(cluster.Cleaner); making == nil && !cleans {
 			continue
 		}
-		waiting.Next(ctx, "the "+kind.Name+" runtime to remove what is left")
+		pending.Next(ctx, "the "+kind.Name+" runtime to remove what is left")
 		if making == nil {
 			_, making = available(ctx, r)
 		}

@@ -9,7 +9,7 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/nodeset"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/run/internal/evidence"
 )
 
@@ -32,7 +32,7 @@ func (r *run) keepData(ctx context.Context) {
 	if !can || r.o.MaxData < 0 || r.s.Program(r.o.Binary).Running { // the data of such pods are not ours
 		return
 	}
-	waiting.Next(ctx, "the nodes' data to be copied")
+	pending.Next(ctx, "the nodes' data to be copied")
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evidenceTime)
 	defer cancel()
 	share := cmp.Or(r.o.MaxData, usualMaxData) / int64(len(r.s.Nodes()))

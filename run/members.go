@@ -11,7 +11,7 @@ import (
 
 	"schism/cluster"
 	"schism/history"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/nemesis"
 	"schism/run/internal/final"
 	"schism/run/internal/health"
@@ -39,7 +39,7 @@ func (r *run) checkLists(ctx context.Context) error {
 	if l.Membership == nil {
 		return nil
 	}
-	waiting.Next(ctx, "the nodes to list each other as members")
+	pending.Next(ctx, "the nodes to list each other as members")
 	ctx, cancel := context.WithTimeout(ctx, r.bounds.ready)
 	defer cancel()
 	lists, err := l.Wrong(ctx, members, members)
@@ -59,7 +59,7 @@ func (r *run) settleMembers(ctx context.Context, p history.Process) (history.Pro
 	if !r.s.Nemesis.ChangesMembers() || r.quorumLost(ctx) {
 		return p, nil
 	}
-	waiting.Next(ctx, "the changes of members to end")
+	pending.Next(ctx, "the changes of members to end")
 	switch err := r.env.Load().Settle(ctx, r.watch, r.log.Event); {
 	case err == nil || ctx.Err() != nil:
 	case errors.Is(err, nemesis.ErrUndone):

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/pending"
 	"schism/internal/wait"
-	"schism/internal/waiting"
 )
 
 // ready waits until the run can begin.
@@ -16,7 +16,7 @@ func (r *run) ready(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, r.bounds.ready)
 	defer cancel()
 	began := time.Now()
-	waiting.Next(ctx, "the cluster to become ready")
+	pending.Next(ctx, "the cluster to become ready")
 	go wait.Once(ctx, func() bool {
 		refused := r.watch.Refused()
 		hopeless := refused != nil && (time.Since(began) > refusalTime || errors.Is(refused, cluster.ErrNoProgram))

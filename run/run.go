@@ -23,7 +23,7 @@ import (
 	"schism/history"
 	"schism/internal/clientlink"
 	"schism/internal/logtime"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/nemesis"
 	"schism/run/internal/health"
 	"schism/run/internal/machine"
@@ -174,7 +174,7 @@ func (r *run) record(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() {
-		waiting.Next(ctx, "the clients to close")
+		pending.Next(ctx, "the clients to close")
 		r.session.Close()
 	}()
 	if r.s.StrikesClients() {
@@ -202,7 +202,7 @@ func (r *run) record(ctx context.Context) (err error) {
 	go func() { watched <- r.watch.Watch(watching) }()
 	ctx = clock.With(ctx, &r.watch.Clock)
 	defer func() {
-		waiting.Next(ctx, fmt.Sprintf("the disk of %s to take the whole history", r.dir))
+		pending.Next(ctx, fmt.Sprintf("the disk of %s to take the whole history", r.dir))
 		stop()
 		err = errors.Join(err, <-watched)
 		if rec := r.recorder.Load(); rec != nil {
@@ -219,7 +219,7 @@ func (r *run) record(ctx context.Context) (err error) {
 		return err
 	}
 	if r.use != nil {
-		waiting.Next(ctx, "the answers of the client")
+		pending.Next(ctx, "the answers of the client")
 		return r.use(r.writers())
 	}
 	if err := r.connect(ctx); err != nil {
@@ -303,7 +303,7 @@ func (r *run) remove(ctx context.Context) {
 	if r.cluster == nil {
 		return
 	}
-	waiting.Next(ctx, "the cluster to be removed")
+	pending.Next(ctx, "the cluster to be removed")
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
 	defer cancel()
 	stop := r.cluster.Close
@@ -318,7 +318,7 @@ func (r *run) remove(ctx context.Context) {
 // connect prepares the system for the clients, and connects those that need time for it, so that
 // the clock of the run does not count that.
 func (r *run) connect(ctx context.Context) error {
-	waiting.Next(ctx, "a node to accept the set-up of the clients")
+	pending.Next(ctx, "a node to accept the set-up of the clients")
 	if err := r.removeTraces(ctx); err != nil { // of a run that died
 		return err
 	}
@@ -330,7 +330,7 @@ func (r *run) connect(ctx context.Context) error {
 		return err
 	}
 	r.runner = r.newRunner()
-	waiting.Next(ctx, "the clients to start and connect")
+	pending.Next(ctx, "the clients to start and connect")
 	r.runner.Open(ctx)
 	if i := r.unfit.Load(); i != nil {
 		return errors.New(i.What)
@@ -388,7 +388,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	if env.Asker, err = r.newAsker(ctx); err != nil {
 		return 0, err
 	}
-	waiting.Next(ctx, fmt.Sprintf("the clients and faults, %v at most", r.s.Workload.Duration))
+	pending.Next(ctx, fmt.Sprintf("the clients and faults, %v at most", r.s.Workload.Duration))
 	defer r.takeCensus(faults)()
 	running, stop := clock.WithTimeout(ctx, r.s.Workload.Duration)
 	defer stop()
@@ -410,7 +410,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	err = r.runner.Run(clock.With(running, &r.watch.Pace))
 	interrupted := ctx.Err() != nil && errors.Is(context.Cause(running), context.Canceled)
 	stop() // if the clients failed, the faults end too
-	waiting.Next(ctx, "the faults to end")
+	pending.Next(ctx, "the faults to end")
 	<-ticking
 	<-watched
 	<-guarded

@@ -7,7 +7,7 @@ import (
 
 	"schism/clients"
 	"schism/cluster"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/kubernetes"
 	"schism/nemesis"
 	"schism/scenario"
@@ -37,7 +37,7 @@ func (r *run) leave(ctx context.Context) {
 	if !r.wrote {
 		return
 	}
-	waiting.Next(ctx, "the removal of what the clients wrote")
+	pending.Next(ctx, "the removal of what the clients wrote")
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
 	defer cancel()
 	if err := r.removeTraces(ctx); err != nil {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // watchWaits says what the work in the returned context waits for, until stop. If progress is not
@@ -15,9 +15,9 @@ func watchWaits(
 ) (_ context.Context, stop func()) {
 	resume := func() {}
 	if progress != nil && progress != io.Discard {
-		resume = waiting.Pause(ctx)
+		resume = pending.Pause(ctx)
 	}
-	ctx, end := waiting.Watch(ctx, name, what, say)
+	ctx, end := pending.Watch(ctx, name, what, say)
 	return ctx, func() { end(); resume() }
 }
 
@@ -34,6 +34,6 @@ func showWaits(ctx context.Context, name, what string, progress io.Writer) (_ co
 func (r *run) logWaits(ctx context.Context) (_ context.Context, stop func()) {
 	ctx, stop = watchWaits(ctx, r.s.Name, "the cluster to start", r.o.Progress,
 		func(line string) { r.log.Printf("%s", line) })
-	r.log.onLine(func() { waiting.Heard(ctx) })
+	r.log.onLine(func() { pending.Heard(ctx) })
 	return ctx, stop
 }

@@ -8,8 +8,8 @@ import (
 
 	"schism/clock"
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/reasons"
-	"schism/internal/waiting"
 )
 
 // Retry decides what clients do after a failed attempt.
@@ -90,7 +90,7 @@ func Reconnect(session uint64, mode Retry, dial Dial, nodes []string, first int,
 // OpenSession opens a session at the first node that answers. It returns 0 if the system has no
 // sessions.
 func OpenSession(ctx context.Context, dial Dial, nodes []string) (session uint64, err error) {
-	ctx, done := waiting.For(ctx, "a node to open a session")
+	ctx, done := pending.For(ctx, "a node to open a session")
 	defer done()
 	var refused reasons.Count
 	for {
@@ -106,7 +106,7 @@ func OpenSession(ctx context.Context, dial Dial, nodes []string) (session uint64
 			}
 			refused.Add(node, "", err.Error())
 		}
-		waiting.Seen(ctx, refused.ByNode())
+		pending.Seen(ctx, refused.ByNode())
 		if clock.Sleep(ctx, firstPause); ctx.Err() != nil {
 			return 0, fmt.Errorf("open a session: %s", refused.ByNode())
 		}

@@ -10,7 +10,7 @@ import (
 	"schism/checker"
 	"schism/checker/nodes"
 	"schism/history"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // Plan says how to judge a history.
@@ -33,7 +33,7 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 	began := time.Now()
 	r := &checker.Result{Anomalies: []checker.Anomaly{}, Expected: p.Expect.String(), Choice: p.Choice}
 	for _, c := range p.Checkers {
-		waiting.Next(ctx, "the check "+c.Name()+" of "+checker.ShowCount(len(h.Operations), "operation"))
+		pending.Next(ctx, "the check "+c.Name()+" of "+checker.ShowCount(len(h.Operations), "operation"))
 		r.Checks = append(r.Checks, checker.Guarded(ctx, c, h))
 	}
 	exits := nodes.Exits{Allowed: p.Expect.Exits}

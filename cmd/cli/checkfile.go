@@ -10,7 +10,7 @@ import (
 
 	"schism/checker/judge"
 	"schism/history/importers"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // bareHistory has the flags for a history without a scenario.
@@ -81,7 +81,7 @@ func (b *bareHistory) check(cmd *cobra.Command, path string, asJSON bool) error 
 		return fmt.Errorf("%s is a run directory, and its scenario says how to check it: leave out --model, "+
 			"--isolation, --format, --checks and --initial, or name the history.jsonl in it", path)
 	}
-	waiting.Next(cmd.Context(), "the history to load")
+	pending.Next(cmd.Context(), "the history to load")
 	result, err := judge.File(cmd.Context(), path, b.Options)
 	if err != nil {
 		return err

@@ -17,7 +17,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/inline"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/run"
 	"schism/workload"
 )
@@ -88,7 +88,7 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 
 // checkWithCluster checks the client of a scenario against its cluster.
 func checkWithCluster(cmd *cobra.Command, name string, c *exec.Checkup) error {
-	waiting.Next(cmd.Context(), "the scenario to load")
+	pending.Next(cmd.Context(), "the scenario to load")
 	s, err := loadScenario(name, "")
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"schism/internal/lazy"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // helpTime limits the wait for the help of a binary. One without flags may start to serve instead.
@@ -25,7 +25,7 @@ func askHelp(ctx context.Context, binary string) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(dir)
-	ctx, done := waiting.For(ctx, "the binary to print its help")
+	ctx, done := pending.For(ctx, "the binary to print its help")
 	defer done()
 	ctx, cancel := context.WithTimeout(ctx, helpTime)
 	defer cancel()

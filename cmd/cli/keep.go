@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/run"
 )
 
@@ -22,10 +22,10 @@ func keep(cmd *cobra.Command, k *run.Kept) error {
 	if k.Alone {
 		return nil
 	}
-	resume := waiting.Pause(cmd.Context()) // the text above says what this waits for
+	resume := pending.Pause(cmd.Context()) // the text above says what this waits for
 	<-cmd.Context().Done()
 	resume()
-	waiting.Next(cmd.Context(), "the cluster to be removed")
+	pending.Next(cmd.Context(), "the cluster to be removed")
 	ctx, cancel := context.WithTimeout(context.Background(), removeWithin)
 	defer cancel()
 	return k.Close(ctx)

@@ -19,7 +19,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/run"
 )
 
@@ -36,7 +36,7 @@ func execute(args []string) int {
 	root := rootCommand()
 	root.SetArgs(args)
 	ctx, stopWatching := watchWaits(ctx, root, args)
-	pause := func() func() { return waiting.Pause(ctx) }
+	pause := func() func() { return pending.Pause(ctx) }
 	stderr := console{os.Stderr, pause}
 	root.SetOut(console{os.Stdout, pause})
 	root.SetErr(stderr)

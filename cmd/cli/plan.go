@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/cluster"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/run"
 	"schism/scenario"
 )
@@ -38,7 +38,7 @@ picks, and which client sends an operation at what time.`,
 			if operations < 0 || operations > maxPlanned {
 				return fmt.Errorf("--operations %d: must be between 0 and %d", operations, maxPlanned)
 			}
-			waiting.Next(cmd.Context(), "the scenario to load")
+			pending.Next(cmd.Context(), "the scenario to load")
 			s, err := loadScenario(args[0], variant, set...)
 			if err != nil {
 				return err
@@ -52,7 +52,7 @@ picks, and which client sends an operation at what time.`,
 					return err
 				}
 			}
-			waiting.Next(cmd.Context(), "the plan")
+			pending.Next(cmd.Context(), "the plan")
 			preview := s.Preview(seed, operations)
 			printPlan(cmd.OutOrStdout(), preview)
 			printNetwork(cmd, preview.Scenario)

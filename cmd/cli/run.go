@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/kubernetes"
 	"schism/run"
 	"schism/run/suite"
@@ -127,7 +127,7 @@ func (f *runFlags) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
-	waiting.Next(cmd.Context(), "the scenario to load")
+	pending.Next(cmd.Context(), "the scenario to load")
 	var s *scenario.Scenario
 	err = promptly(cmd.Context(), func() (err error) {
 		s, err = loadScenario(path, f.variant, f.set...)
@@ -136,7 +136,7 @@ func (f *runFlags) run(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return err
 	}
-	waiting.Next(cmd.Context(), "the run to end")
+	pending.Next(cmd.Context(), "the run to end")
 	if cmd.Flags().Changed("repeat") {
 		return f.series(cmd, s, repeat)
 	}

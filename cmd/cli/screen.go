@@ -13,7 +13,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/run"
 )
 
@@ -49,7 +49,7 @@ func newScreen(w io.Writer) *screen {
 
 // Write prints events. Each call must have whole lines.
 func (s *screen) Write(b []byte) (int, error) {
-	if s.quiet && !bytes.HasPrefix(b, []byte(waiting.Prefix)) {
+	if s.quiet && !bytes.HasPrefix(b, []byte(pending.Prefix)) {
 		return len(b), nil
 	}
 	s.mu.Lock()

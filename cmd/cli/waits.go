@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // watchWaits makes the command that args name say what it waits for. Servers wait for nothing, and
@@ -20,5 +20,5 @@ func watchWaits(ctx context.Context, root *cobra.Command, args []string) (_ cont
 		return ctx, func() {}
 	}
 	say := func(line string) { fmt.Fprintln(os.Stderr, line) }
-	return waiting.Watch(ctx, "", "`"+cmd.CommandPath()+"` to finish", say)
+	return pending.Watch(ctx, "", "`"+cmd.CommandPath()+"` to finish", say)
 }

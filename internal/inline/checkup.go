@@ -10,8 +10,8 @@ import (
 	"schism/clients"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/trial"
-	"schism/internal/waiting"
 	"schism/workload"
 )
 
@@ -96,7 +96,7 @@ func (s *session) setUp(ctx context.Context, nodes []cluster.Node) error {
 // when the time is over, or when a node has served all operations of the third round. A round does
 // not count while all nodes refuse writes, as they do before their first election.
 func (s *session) checkup(ctx context.Context, nodes []cluster.Node, timeout, within time.Duration) (best Checkup) {
-	ctx, done := waiting.For(ctx, "a node that gives the right answers to the client's requests")
+	ctx, done := pending.For(ctx, "a node that gives the right answers to the client's requests")
 	defer done()
 	for round, end := 0, time.Now().Add(within); ; {
 		serving := false
@@ -111,7 +111,7 @@ func (s *session) checkup(ctx context.Context, nodes []cluster.Node, timeout, wi
 			serving = serving || c.wrote || !c.unsure
 			if c.right >= best.right {
 				best = c
-				waiting.Seen(ctx, n.Name+": "+c.last)
+				pending.Seen(ctx, n.Name+": "+c.last)
 			}
 			if ctx.Err() != nil || round > 0 && time.Now().After(end) {
 				return best

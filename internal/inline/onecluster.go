@@ -7,8 +7,8 @@ import (
 
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/trial"
-	"schism/internal/waiting"
 )
 
 // oneCluster adds a mistake to a checkup if another node still has no value for its key when the
@@ -20,12 +20,12 @@ func (s *session) oneCluster(
 	if c.first.Op.F != history.Read {
 		return c // a queue or a lock cannot be read without a change
 	}
-	ctx, done := waiting.For(ctx, "all nodes to have the value that was written")
+	ctx, done := pending.For(ctx, "all nodes to have the value that was written")
 	defer done()
 	end := time.Now().Add(within)
 	for _, n := range nodes {
 		for s.isUnwritten(ctx, n, c.first, timeout) {
-			waiting.Seen(ctx, n.Name+" has none")
+			pending.Seen(ctx, n.Name+" has none")
 			if time.Now().After(end) {
 				c.Wrong++
 				c.apart = true

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/internal/waiting"
+	"schism/internal/pending"
 )
 
 // kubectl is the user's command for one cluster. It knows how to log in there.
@@ -86,7 +86,7 @@ func (k kubectl) get(ctx context.Context, into any, args ...string) error {
 // run returns the standard output of a command.
 func (k kubectl) run(ctx context.Context, in io.Reader, args ...string) (string, error) {
 	name := "kubectl " + strings.Join(args[:min(len(args), 4)], " ")
-	ctx, done := waiting.For(ctx, "`"+name+"`")
+	ctx, done := pending.For(ctx, "`"+name+"`")
 	defer done()
 	cmd := k.command(ctx, args...)
 	var out, complaints bytes.Buffer

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/kubernetes"
 )
 
@@ -74,10 +74,10 @@ func (r Run) Do(ctx context.Context) error {
 
 // collect waits for the end of a run, brings its directory, and removes the run from the cluster.
 func (k kubectl) collect(ctx context.Context, id, dir string, progress io.Writer) error {
-	waiting.Next(ctx, "the output of the run in the cluster")
+	pending.Next(ctx, "the output of the run in the cluster")
 	err := k.follow(ctx, id, progress)
 	if err == nil {
-		waiting.Next(ctx, "the download of the run's directory")
+		pending.Next(ctx, "the download of the run's directory")
 		err = k.bring(ctx, id, dir)
 	}
 	if err == nil {
@@ -158,7 +158,7 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 				break
 			}
 			if last = time.Now(); n == 1 { // the run there says what it waits for
-				resume = waiting.Pause(ctx)
+				resume = pending.Pause(ctx)
 			}
 			if over = strings.TrimSpace(line) == kubernetes.Over; over {
 				break
@@ -174,7 +174,7 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 		resume()
 		_ = logs.Process.Kill()
 		err = logs.Wait()
-		waiting.Seen(ctx, complaints.String())
+		pending.Seen(ctx, complaints.String())
 		if over {
 			return nil
 		}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"schism/internal/lazy"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/kubernetes"
 )
 
@@ -94,7 +94,7 @@ const startTime = 3 * time.Minute
 
 // awaitField returns a field of a pod, which a controller of the cluster may have yet to create.
 func (k kubectl) awaitField(ctx context.Context, namespace, pod, field string) (string, error) {
-	ctx, done := waiting.For(ctx, "the cluster to set "+field+" of the pod "+pod)
+	ctx, done := pending.For(ctx, "the cluster to set "+field+" of the pod "+pod)
 	defer done()
 	for began := time.Now(); ; time.Sleep(time.Second) {
 		value, err := k.run(ctx, nil, "get", "pod", "--namespace", namespace, pod, "--output", "jsonpath={"+field+"}")
@@ -109,7 +109,7 @@ func (k kubectl) awaitField(ctx context.Context, namespace, pod, field string) (
 
 // awaitPod returns when the run's pod waits for schism.
 func (k kubectl) awaitPod(ctx context.Context, id string) error {
-	ctx, done := waiting.For(ctx, "the pod of the run to start")
+	ctx, done := pending.For(ctx, "the pod of the run to start")
 	defer done()
 	pod := []string{"--namespace", namespaceOf(id), "pod/" + kubernetes.RunPod}
 	for began := time.Now(); ; time.Sleep(time.Second) {
@@ -125,7 +125,7 @@ func (k kubectl) awaitPod(ctx context.Context, id string) error {
 		if err != nil {
 			return err
 		}
-		waiting.Seen(ctx, missing)
+		pending.Seen(ctx, missing)
 		if time.Since(began) > startTime {
 			return fmt.Errorf("the pod of the run does not start: %w: %s", late, missing)
 		}
@@ -176,7 +176,7 @@ func (k kubectl) upload(ctx context.Context, id string, p Program) error {
 		return err
 	}
 	defer program.Close()
-	ctx, done := waiting.For(ctx, "the upload of "+p.From)
+	ctx, done := pending.For(ctx, "the upload of "+p.From)
 	defer done()
 	_, err = k.inPod(ctx, id, program, "sh", "-c", kubernetes.Receive, p.To)
 	return err

@@ -16,9 +16,9 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/trial"
 	"schism/internal/wait"
-	"schism/internal/waiting"
 	"schism/run/internal/health"
 	"schism/run/internal/observer"
 	"schism/systems"
@@ -91,7 +91,7 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	alive, cancel := context.WithCancelCause(ctx) // ends when the majority is lost: nothing starts nodes from here on
 	defer cancel(nil)
 	go wait.Once(alive, func() bool { return r.QuorumLost(alive) }, func() { cancel(errTooFewLeft) })
-	waiting.Next(ctx, "the nodes to recover")
+	pending.Next(ctx, "the nodes to recover")
 	limit := time.Now().Add(r.Recover)
 	left := func() time.Duration { return max(time.Until(limit), r.Limit) }
 	system, shows := r.System.(systems.State)
@@ -108,7 +108,7 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	if err != nil || !r.settled(alive, left()) || cutShort(alive) {
 		return err
 	}
-	waiting.Next(ctx, "the final state of each node")
+	pending.Next(ctx, "the final state of each node")
 	if process, err = r.finalStates(ctx, system, process, reached); err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 	bounded, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	for _, node := range r.holding() {
-		waiting.Next(ctx, node+" to agree with the other nodes")
+		pending.Next(ctx, node+" to agree with the other nodes")
 		missing := errors.New("no answer in time")
 		for {
 			err := system.Settled(bounded, r.node(node))
@@ -180,7 +180,7 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 			}
 			if bounded.Err() == nil {
 				missing = err
-				waiting.Seen(ctx, err)
+				pending.Seen(ctx, err)
 			}
 			exited := r.Observer.Exited(bounded, node)
 			if !exited && wait.For(bounded, settledPoll) {
@@ -310,7 +310,7 @@ func (r *Reader) finalState(
 		e.Kind, e.Value = history.OK, history.Encode(state)
 	}
 	if e.Kind != history.OK {
-		waiting.Seen(ctx, node+": "+e.Error)
+		pending.Seen(ctx, node+": "+e.Error)
 	}
 	r.note(p, node, e.Kind)
 	_, err = r.Recorder.Record(e)

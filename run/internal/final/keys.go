@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"schism/history"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/workload"
 )
 
@@ -32,7 +32,7 @@ func (l *looker) readKeys(ctx context.Context) (read int, missing string, err er
 		if i >= len(l.Keys) {
 			return false
 		}
-		waiting.Seen(ctx, fmt.Sprintf("%d of %d keys are read", done.Load(), len(l.Keys)))
+		pending.Seen(ctx, fmt.Sprintf("%d of %d keys are read", done.Load(), len(l.Keys)))
 		if why, failure := by.read(ctx, l.Keys[i]); why != "" || failure != nil {
 			failed.Do(func() { missing, err = why, failure })
 			stop()

@@ -11,8 +11,8 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/wait"
-	"schism/internal/waiting"
 	"schism/nemesis"
 	"schism/run/internal/health"
 )
@@ -72,7 +72,7 @@ func (r *Reader) ReadLists(run context.Context) {
 	if r.Membership == nil || r.Troubled || r.Health.Disturbed() || run.Err() != nil {
 		return // a node that is behind has an old list
 	}
-	waiting.Next(run, "the nodes to list their members")
+	pending.Next(run, "the nodes to list their members")
 	ctx, cancel := clock.WithTimeout(run, time.Duration(float64(r.Spread)/max(health.LeastShare, r.Health.Share())))
 	defer cancel()
 	members, nodes := r.Observer.Members(), r.holding()

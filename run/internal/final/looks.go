@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/reasons"
 	"schism/internal/wait"
-	"schism/internal/waiting"
 	"schism/run/internal/health"
 	"schism/workload"
 )
@@ -30,7 +30,7 @@ func (r *Reader) finalLooks(
 	r.Free = process
 	l := r.newLooker(through)
 	defer l.close()
-	waiting.Next(ctx, "the final reads")
+	pending.Next(ctx, "the final reads")
 	looks.Keys = len(r.Keys)
 	if looks.Read, missing, err = l.readKeys(ctx); err != nil || missing != "" || ctx.Err() != nil {
 		return looks, missing, err // after an interrupt, another incident says why
@@ -165,7 +165,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 				l.timeout = max(l.timeout, min(2*l.timeout, l.Limit/4))
 			}
 			l.close() // the next attempt has new connections
-			waiting.Seen(ctx, fmt.Sprintf("key %s: %s", key, refused.ByNode()))
+			pending.Seen(ctx, fmt.Sprintf("key %s: %s", key, refused.ByNode()))
 			wait.For(ctx, finalPoll)
 		}
 	}
@@ -178,7 +178,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 func (l *looker) lookLate(ctx context.Context, node string) (missing string, err error) {
 	served, answered := time.Now(), false
 	for keys := l.late[node]; len(keys) > 0 && ctx.Err() == nil; {
-		waiting.Seen(ctx, node+" has yet to read "+keys[0])
+		pending.Seen(ctx, node+" has yet to read "+keys[0])
 		a, took, err := l.finalLook(ctx, node, keys[0])
 		if err != nil {
 			return "", err

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/wait"
-	"schism/internal/waiting"
 	"schism/workload"
 )
 
@@ -23,7 +23,7 @@ func (l *looker) await(ctx context.Context) (lacking []string, missing string, e
 		if !slices.ContainsFunc(lacking, l.undelivered) { // a replica may wait for a time-out before it connects again
 			patience = max(patience, l.Health.Patience())
 		}
-		waiting.Seen(ctx, fmt.Sprintf("%v or more are left; reads have yet to show all acknowledged writes of %s",
+		pending.Seen(ctx, fmt.Sprintf("%v or more are left; reads have yet to show all acknowledged writes of %s",
 			max(0, patience-time.Since(news)).Round(time.Second), lacking[0]))
 		seen, last := len(l.seen), time.Since(news) > patience
 		for _, key := range lacking {

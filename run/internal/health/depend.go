@@ -12,8 +12,8 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/nodeset"
+	"schism/internal/pending"
 	"schism/internal/wait"
-	"schism/internal/waiting"
 )
 
 // A system that survives the loss of its leader acknowledges a write only when a majority holds it.
@@ -155,7 +155,7 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 // only after an interrupt.
 func (p *prober) awaitBriefly(ctx context.Context, what string, began time.Time, round func() []failure) outcome {
 	const pause = 100 * time.Millisecond
-	waiting.Next(ctx, what)
+	pending.Next(ctx, what)
 	for {
 		failures := round()
 		switch {

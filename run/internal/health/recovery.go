@@ -12,8 +12,8 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/wait"
-	"schism/internal/waiting"
 	"schism/workload"
 )
 
@@ -105,7 +105,7 @@ type outcome struct {
 // began.
 func (p *prober) await(ctx context.Context, what string, began time.Time, round func() []failure) outcome {
 	limit := p.Patience()
-	waiting.Next(ctx, fmt.Sprintf("%s, for %v, or longer on a busy machine", what, limit.Round(time.Second)))
+	pending.Next(ctx, fmt.Sprintf("%s, for %v, or longer on a busy machine", what, limit.Round(time.Second)))
 	defer func() { p.last = false }()
 	var waited, had time.Duration // had is the part of the wait that counts
 	var failures []failure
@@ -128,7 +128,7 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 			share = max(share, promptShare)
 		}
 		had, waited = had+time.Duration(float64(now-waited)*share), now
-		waiting.Seen(ctx, fmt.Sprintf("%v or more are left; %s", max(0, limit-had).Round(time.Second),
+		pending.Seen(ctx, fmt.Sprintf("%v or more are left; %s", max(0, limit-had).Round(time.Second),
 			strings.TrimPrefix(failures[0].node+": "+failures[0].why, ": ")))
 		var doubt string
 		switch {

@@ -15,7 +15,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
-	"schism/internal/waiting"
+	"schism/internal/pending"
 	"schism/systems"
 )
 
@@ -294,9 +294,9 @@ func (o *Observer) look(ctx context.Context, node string) history.Role {
 // await waits until cond holds for the recent answers. Its error says what it waited for, and the
 // last answer of each node.
 func (o *Observer) await(ctx context.Context, what string, cond func(map[string]sighting) bool) error {
-	ctx, done := waiting.For(ctx, what)
+	ctx, done := pending.For(ctx, what)
 	defer done()
-	waiting.Seen(ctx, lastSeen{o})
+	pending.Seen(ctx, lastSeen{o})
 	for {
 		o.mu.Lock()
 		fresh := o.fresh()

@@ -1,9 +1,9 @@
-// Package waiting keeps schism from being silent. Work names what it waits for, in its context, and
+// Package pending keeps schism from being silent. Work names what it waits for, in its context, and
 // has no timer of its own. A watcher speaks whenever its user has seen nothing for five seconds. If
 // some work has no name, the watcher names the work around it.
 //
 // Without a watcher in the context, the functions do nothing.
-package waiting
+package pending
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package waiting
+package pending
 
 import (
 	"context"
