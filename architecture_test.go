@@ -25,10 +25,10 @@ var imports = []struct {
 	{"schism/internal/testenv", []string{}},
 	{"schism/internal/lazy", []string{}},
 	{"schism/internal/logline", []string{}},
-	{"schism/internal/browse", []string{"schism/checker/...", "schism/history", "schism/internal/logline",
+	{"schism/cmd/internal/browse", []string{"schism/checker/...", "schism/history", "schism/internal/logline",
 		"schism/run/hunt"}},
 	{"schism/internal/logtime", []string{"schism/history", "schism/internal/logline"}},
-	{"schism/internal/pack", []string{"schism/checker/...", "schism/clients/exec", "schism/configs/strictyaml",
+	{"schism/cmd/internal/pack", []string{"schism/checker/...", "schism/clients/exec", "schism/configs/strictyaml",
 		"schism/history", "schism/internal/logtime", "schism/run", "schism/scenario", "schism/systems/..."}},
 	{"schism/internal/nodeset", []string{}},
 	{"schism/internal/noproxy", []string{}},
@@ -119,7 +119,7 @@ var imports = []struct {
 		"schism/checker/objects", "schism/history", "schism/internal/models", "schism/workload"}},
 	// Only cmd links the tester and the target.
 	{"schism/cmd/...", []string{
-		"schism/cmd/cli", "schism/internal/browse", "schism/internal/pack",
+		"schism/cmd/cli", "schism/cmd/internal/browse", "schism/cmd/internal/pack",
 		"schism/run/...", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/history",
 		"schism/clients/exec", "schism/cluster", "schism/internal/inline", "schism/workload", // to check a client
 		"schism/history/importers",

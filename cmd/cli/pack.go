@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/cmd/internal/pack"
 	"schism/history"
-	"schism/internal/pack"
 )
 
 func packCommand() *cobra.Command {

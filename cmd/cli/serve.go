@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/internal/browse"
+	"schism/cmd/internal/browse"
 )
 
 func serveCommand() *cobra.Command {

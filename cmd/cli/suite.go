@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker"
+	"schism/cmd/internal/browse"
 	"schism/history"
-	"schism/internal/browse"
 	"schism/run"
 	"schism/run/suite"
 )

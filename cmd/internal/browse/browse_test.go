@@ -122,7 +122,7 @@ func TestIndex(t *testing.T) {
 }
 
 func TestIndex_ReleasedDirectories(t *testing.T) {
-	s, err := Open("../../cmd/cli/testdata/released")
+	s, err := Open("../../cli/testdata/released")
 	must(t, err)
 	defer s.Close()
 	kinds := make(map[string]bool)
@@ -196,7 +196,7 @@ func TestServer(t *testing.T) {
 
 // BenchmarkList lists 5,000 runs: for the first time, after a change, and beside `ls` as a peer.
 func BenchmarkList(b *testing.B) {
-	results, _ := filepath.Glob("../../cmd/cli/testdata/released/*/runs/*/result.json")
+	results, _ := filepath.Glob("../../cli/testdata/released/*/runs/*/result.json")
 	files := make(map[string]string)
 	for n := range 5000 {
 		text, err := os.ReadFile(results[n%len(results)])
