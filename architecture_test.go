@@ -36,8 +36,8 @@ var imports = []struct {
 	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
 	{"schism/internal/wait", []string{}},
 	{"schism/internal/pending", []string{}},
-	{"schism/internal/netns", []string{"schism/cluster", "schism/cluster/disk", "schism/docker/mesh",
-		"schism/docker/netagent"}},
+	{"schism/cluster/internal/netns", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/mesh",
+		"schism/cluster/netagent"}},
 	{"schism/internal/trial", []string{"schism/history", "schism/workload"}},
 	{"schism/internal/inline", []string{"schism/clients", "schism/cluster", "schism/cluster/templates",
 		"schism/configs/strictyaml", "schism/history", "schism/internal/trial", "schism/workload"}},
@@ -49,11 +49,11 @@ var imports = []struct {
 	{"schism/cluster", []string{"schism/internal/logline"}},
 	{"schism/cluster/templates", []string{"schism/cluster", "schism/configs/strictyaml"}},
 	{"schism/cluster/clustertest", []string{"schism/cluster/...", "schism/internal/testenv"}},
-	{"schism/cluster/process", []string{"schism/cluster/...", "schism/internal/netns"}},
+	{"schism/cluster/process", []string{"schism/cluster/...", "schism/cluster/internal/netns"}},
 	{"schism/cluster/...", []string{"schism/cluster/...", "schism/internal/logline"}},
 	{"schism/docker/...", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/wallclock",
 		"schism/docker/...", "schism/internal/nodeset"}},
-	{"schism/kubernetes/...", []string{"schism/cluster", "schism/docker/mesh", "schism/docker/netagent",
+	{"schism/kubernetes/...", []string{"schism/cluster", "schism/cluster/mesh", "schism/cluster/netagent",
 		"schism/kubernetes", "schism/internal/nodeset"}},
 	{"schism/workload/...", []string{"schism/clock", "schism/history"}},
 	{"schism/checker/judge", []string{
@@ -124,7 +124,7 @@ var imports = []struct {
 		"schism/clients/exec", "schism/cluster", "schism/internal/inline", "schism/workload", // to check a client
 		"schism/history/importers",
 		"schism/docker", "schism/systems/compose", // to ask images and compose files for their ports
-		"schism/docker/netagent", "schism/internal/netns", "schism/kubernetes/...", "schism/targetnode",
+		"schism/cluster/netagent", "schism/cluster/internal/netns", "schism/kubernetes/...", "schism/targetnode",
 		"schism/configs",            // the scenarios that come with the binary
 		"schism/configs/strictyaml", // to say what was meant instead
 	}},

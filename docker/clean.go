@@ -18,7 +18,7 @@ import (
 	"github.com/docker/docker/api/types/volume"
 
 	"schism/cluster"
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 )
 
 // resource is a container, volume or network with our labels.

@@ -19,7 +19,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/clustertest"
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 )
 
 // writes reports whether the test node at the address can write a new file.

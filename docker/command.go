@@ -19,7 +19,7 @@ import (
 	"github.com/docker/docker/api/types/image"
 
 	"schism/cluster"
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 	"schism/internal/lazy"
 	"schism/internal/pending"
 )

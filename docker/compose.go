@@ -20,7 +20,7 @@ import (
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"schism/cluster"
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 	"schism/internal/nodeset"
 	"schism/internal/pending"
 )

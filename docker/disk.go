@@ -14,7 +14,7 @@ import (
 
 	"github.com/docker/docker/api/types/container"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // The engine can copy files from and to a stopped container. The container's volume is included.

@@ -14,7 +14,7 @@ import (
 	"github.com/docker/docker/api/types/volume"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // A disk that can fail is a FUSE file system that the agent serves and mounts in its own container.

@@ -10,7 +10,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 	"github.com/docker/docker/api/types/image"
 
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 )
 
 // kernelRules are rules like those that faults set, by the part of the kernel that they need.

@@ -18,7 +18,7 @@ import (
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"schism/cluster"
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 )
 
 // logTime limits the wait for the rest of a node's output after the node has exited.

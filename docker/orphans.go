@@ -13,7 +13,7 @@ import (
 	"github.com/docker/docker/api/types/system"
 	"github.com/docker/docker/pkg/stdcopy"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // An engine may serve schism processes on several machines, so this process cannot check whether

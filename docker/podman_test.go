@@ -20,7 +20,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"schism/cluster"
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 )
 
 // newPodman returns the runtime of an engine with a node and its holder. As Podman, it refuses to

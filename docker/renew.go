@@ -14,7 +14,7 @@ import (
 	"github.com/docker/docker/api/types/container"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // installed is what a node runs.

@@ -13,7 +13,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/docker/docker/client"
 
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 )
 
 // remote is the machine of an engine that is reached with the command ssh.

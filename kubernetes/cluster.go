@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"schism/cluster"
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 	"schism/internal/nodeset"
 	"schism/internal/pending"
 	"schism/internal/wait"

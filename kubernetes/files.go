@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // Exec implements cluster.Cluster.

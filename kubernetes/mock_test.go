@@ -20,7 +20,7 @@ import (
 	"github.com/coder/websocket"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 var accepted = &websocket.AcceptOptions{Subprotocols: []string{channels}}

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 
 	"schism/cluster"
-	"schism/docker/mesh"
+	"schism/cluster/mesh"
 )
 
 // node is one node: its pod, its agent, its program and its log.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 	"schism/internal/lazy"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 	"schism/internal/secrets"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 	"schism/internal/nodeset"
 )
 

@@ -4,13 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os/exec"
 	"path/filepath"
 
 	"schism/cluster"
-	"schism/internal/netns"
+	"schism/cluster/internal/netns"
 )
+
+// ServeNamespaces is the command `schism agent --namespaces`, which holds the network namespaces of
+// one cluster until stdin ends. Runtime starts it from the binary Agent.
+func ServeNamespaces(stdin io.Reader, stdout, stderr io.Writer) error {
+	return netns.Serve(stdin, stdout, stderr)
+}
 
 // connect builds the network: namespaces if r allows them and the machine has them, else proxies.
 func (c *running) connect(ctx context.Context, r Runtime) error {

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/cluster/internal/netns"
 	"schism/cluster/watchdog"
-	"schism/internal/netns"
 )
 
 // closeWithin limits the time for removing a cluster that failed to start.

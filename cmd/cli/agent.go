@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/docker/netagent"
-	"schism/internal/netns"
+	"schism/cluster/netagent"
+	"schism/cluster/process"
 )
 
 func agentCommand() *cobra.Command {
@@ -18,7 +18,7 @@ func agentCommand() *cobra.Command {
 		Args:   cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if namespaces {
-				return netns.Serve(os.Stdin, os.Stdout, os.Stderr)
+				return process.ServeNamespaces(os.Stdin, os.Stdout, os.Stderr)
 			}
 			return netagent.Run(cmd.Context(), os.Stdin, os.Stdout, os.Stderr)
 		},

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 	"schism/kubernetes"
 	"schism/run"
 	"schism/scenario"

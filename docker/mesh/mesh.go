@@ -1,148 +1,16 @@
-// Package mesh is schism's side of the net agents. Each node of a cluster has an agent, and a Mesh
-// orders them to drop or delay packets, to stop processes, and to change clocks.
+// Package mesh keeps an old import path working.
 //
-// Despite its import path, it serves Kubernetes as well as Docker.
+// Deprecated: Use schism/cluster/mesh.
 package mesh
 
-import (
-	"context"
-	"fmt"
-	"net/netip"
-	"slices"
-	"sync"
-	"sync/atomic"
+import "schism/cluster/mesh"
 
-	"schism/cluster"
-	"schism/cluster/wallclock"
-	"schism/docker/netagent"
-	"schism/internal/nodeset"
+type (
+	Conn  = mesh.Conn
+	Input = mesh.Input
+	Mesh  = mesh.Mesh
+	Node  = mesh.Node
+	Tail  = mesh.Tail
 )
 
-// Mesh is all nodes of a cluster. It implements the parts of cluster.Cluster that the agents carry
-// out.
-type Mesh struct {
-	runtime string // begins each error
-	spec    cluster.Spec
-	nodes   []*Node
-
-	// Closing is set before the agents are ended: their end is no incident then.
-	Closing atomic.Bool
-
-	cutting sync.Mutex // held during SetCuts and Impair, so that two calls do not mix
-
-	impaired atomic.Pointer[map[cluster.Link]cluster.Impairment] // as last ordered
-
-	probing sync.Mutex
-	probes  map[string]*probe // by nonce
-}
-
-// Node is what a Mesh knows about a node. A runtime sets the fields before the first fault.
-type Node struct {
-	Name      string
-	Agent     *Conn
-	ProbePort uint16
-	Addresses map[string]netip.Addr // by the names of the networks
-	LinkLocal []netip.Addr          // more addresses from which it can send
-}
-
-// String returns the name of the node.
-func (n *Node) String() string { return n.Name }
-
-// New returns the mesh of a cluster whose agents do not run yet.
-func New(runtime string, spec cluster.Spec) *Mesh {
-	m := &Mesh{runtime: runtime, spec: spec, probes: make(map[string]*probe)}
-	m.impaired.Store(new(map[cluster.Link]cluster.Impairment))
-	for _, name := range slices.Concat(spec.Nodes, spec.Services) {
-		m.nodes = append(m.nodes, &Node{Name: name})
-	}
-	return m
-}
-
-// Members returns all nodes in the order of the Spec, and then its services.
-func (m *Mesh) Members() []*Node { return m.nodes }
-
-// Nodes implements cluster.Cluster.
-func (m *Mesh) Nodes() []string { return slices.Clone(m.spec.Nodes) }
-
-func (m *Mesh) errorf(format string, args ...any) error {
-	return fmt.Errorf(m.runtime+": "+format, args...)
-}
-
-func (m *Mesh) node(name string) (*Node, error) { return nodeset.Find(m.runtime, m.nodes, name) }
-
-// at calls do for the node of this name, and adds the name to its error.
-func (m *Mesh) at(name string, do func(*Node) error) error {
-	return nodeset.At(m.runtime, m.nodes, name, do)
-}
-
-// PauseNode implements cluster.Cluster. It stops all processes of the node, including its children.
-func (m *Mesh) PauseNode(ctx context.Context, name string) error {
-	return m.at(name, func(n *Node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Stop})
-		return err
-	})
-}
-
-// ResumeNode implements cluster.Cluster.
-func (m *Mesh) ResumeNode(ctx context.Context, name string) error {
-	return m.at(name, func(n *Node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Continue})
-		return err
-	})
-}
-
-// State returns the state of the node's processes.
-func (n *Node) State(ctx context.Context) (cluster.State, error) {
-	answer, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Look})
-	if err != nil {
-		return "", err
-	}
-	switch found := answer.Processes; {
-	case found.Held:
-		return cluster.Stopped, nil
-	case found.Running > 0:
-		return cluster.Running, nil
-	case found.Stopped > 0:
-		return cluster.Paused, nil
-	}
-	return cluster.Stopped, nil
-}
-
-// heard handles the events that an agent sends.
-func (m *Mesh) heard(n *Node, said netagent.Message) {
-	switch said.Event {
-	case netagent.Arrived:
-		m.arrived(said.Nonce, cluster.Link{From: said.From, To: n.Name})
-	case netagent.Back:
-		m.spec.Log("%s: its net agent is connected to this process again", n.Name)
-	case netagent.DeadMan:
-		if said.Error == "" && said.Undone.Nothing() {
-			// There were no faults, so the history is still correct.
-			m.spec.Log("%s: %s; no fault was in force", n.Name, said.Undone.Why)
-			return
-		}
-		if said.Undone.Why == wallclock.WasRight {
-			m.spec.Report(cluster.Incident{Node: n.Name, Kind: cluster.DeadMan, What: said.Undone.Why})
-			return
-		}
-		did := "undid"
-		if said.Error != "" {
-			did = "could not undo (" + said.Error + ")"
-		}
-		what := fmt.Sprintf("%s: its net agent %s the faults on this node: links cut: %d, impaired: %d, processes "+
-			"stopped: %v, disk failing: %v, clock wrong: %v",
-			said.Undone.Why, did, said.Undone.Blocked, said.Undone.Impaired, said.Undone.Stopped, said.Undone.Disk,
-			said.Undone.Clock)
-		m.spec.Report(cluster.Incident{Node: n.Name, Kind: cluster.DeadMan, What: what})
-	}
-}
-
-// Watch reports an agent that exits before the cluster is closed. Either it lost the connection to
-// us and undid the faults, or its namespaces are gone, and with them the node.
-func (m *Mesh) Watch(n *Node) {
-	<-n.Agent.gone
-	if !m.Closing.Load() {
-		m.spec.Report(cluster.Incident{Node: n.Name, Kind: cluster.DeadMan,
-			What: fmt.Sprintf("%v: the faults on this node have been undone", n.Agent.cause)})
-	}
-}
+var New, Together = mesh.New, mesh.Together

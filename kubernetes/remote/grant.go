@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 	"schism/kubernetes"
 )
 

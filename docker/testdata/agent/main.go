@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 func main() {

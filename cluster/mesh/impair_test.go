@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // dualStack returns a mesh of two pods. Their agents report these arrivals over IPv4 and IPv6.

@@ -6,7 +6,7 @@ import (
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 var counting = &nftables.Chain{Name: "count", Type: nftables.ChainTypeFilter, Hooknum: nftables.ChainHookPostrouting,

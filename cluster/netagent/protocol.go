@@ -1,14 +1,15 @@
-// Package netagent runs inside the holder container of a node. It is the first process there, and
-// owns the node's network and process namespaces. In these it executes the requests of schism, such
-// as cutting a link or pausing a process.
+// Package netagent is the agent next to each node. In the node's namespaces it executes the
+// requests of schism, such as cutting a link or pausing a process.
+//
+// Three runtimes use it. With Docker it is the first process of the node's holder container, and
+// owns the network and process namespaces. With Kubernetes it runs in the node's pod. With child
+// processes it runs on a thread of the helper that holds their network namespaces.
 //
 // Faults must not outlive schism. So the agent has a dead-man's switch: when schism's end of the
 // pipe closes or falls silent, the agent undoes all faults.
 //
 // schism and the agent exchange lines of JSON over the agent's standard input and output. schism
 // sends a Request, the agent a Message.
-//
-// Despite its import path, it serves Kubernetes as well as Docker. There it runs in pods.
 package netagent
 
 import (

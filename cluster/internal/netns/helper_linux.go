@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // privileged returns how to start a helper that may create namespaces. In its own process group, it

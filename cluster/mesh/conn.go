@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // readyTime limits the set-up of the agent, which takes about 20 ms on an idle machine. On a busy

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 	"schism/internal/nodeset"
 )
 

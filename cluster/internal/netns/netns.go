@@ -28,8 +28,8 @@ import (
 	"time"
 
 	"schism/cluster"
-	"schism/docker/mesh"
-	"schism/docker/netagent"
+	"schism/cluster/mesh"
+	"schism/cluster/netagent"
 )
 
 // answerTime limits the wait for the helper, which needs some milliseconds on an idle machine.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 )
 
 // CopyDisk implements cluster.FaultyDisks.

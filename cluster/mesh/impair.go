@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"schism/cluster"
-	"schism/docker/netagent"
+	"schism/cluster/netagent"
 	"schism/internal/nodeset"
 )
 
