@@ -41,7 +41,7 @@ var imports = []struct {
 	{"schism/internal/trial", []string{"schism/history", "schism/workload"}},
 	{"schism/internal/inline", []string{"schism/clients", "schism/cluster", "schism/cluster/templates",
 		"schism/configs/strictyaml", "schism/history", "schism/internal/trial", "schism/workload"}},
-	{"schism/internal/clientlink", []string{"schism/cluster", "schism/history"}},
+	{"schism/nemesis/internal/clientlink", []string{"schism/cluster", "schism/history"}},
 	{"schism/internal/models/...", []string{"schism/checker/...", "schism/history", "schism/internal/models/..."}},
 	{"schism/history/importers", []string{"schism/history", "schism/internal/models"}},
 	{"schism/history/...", []string{"schism/history"}},
@@ -66,7 +66,7 @@ var imports = []struct {
 	{"schism/nemesis/...", []string{
 		"schism/clock", "schism/cluster", "schism/cluster/templates", "schism/configs/strictyaml", "schism/history",
 		"schism/internal/logline", "schism/internal/nodeset",
-		"schism/internal/clientlink",
+		"schism/nemesis/internal/clientlink",
 		"schism/workload", // the rate of the clients, which the schedule can change
 	}},
 	{"schism/targetnode/...", []string{"schism/targetnode/..."}},
@@ -97,7 +97,7 @@ var imports = []struct {
 		"schism/nemesis", "schism/systems", "schism/workload",
 	}},
 	{"schism/run", []string{
-		"schism/internal/clientlink", "schism/internal/nodeset",
+		"schism/nemesis/internal/clientlink", "schism/internal/nodeset",
 		"schism/run/internal/...", "schism/internal/logline", "schism/internal/logtime",
 		"schism/clients", "schism/clients/exec", // client programs stay on this machine
 		"schism/scenario", "schism/systems", "schism/checker/...", "schism/clock", "schism/cluster",

@@ -10,7 +10,7 @@ import (
 
 	"schism/cluster"
 	"schism/history"
-	"schism/internal/clientlink"
+	"schism/nemesis/internal/clientlink"
 )
 
 // clientsAround is the proof of a fault that clients did not feel, although they used its nodes.
@@ -56,6 +56,12 @@ func (p *Picker) cut(c *cutLinks) (Strike, error) {
 		return &cutLinks{fault: c.fault, links: links}
 	})
 }
+
+// ClientLinks are the proxies between the clients of a run and its nodes, for Env.ClientLinks.
+type ClientLinks = clientlink.Links
+
+// NewClientLinks returns links without faults. report gets failures of the proxies themselves.
+func NewClientLinks(report func(cluster.Incident)) *ClientLinks { return clientlink.New(report) }
 
 // clientLinks is the strike of a fault that cuts or delays links between clients and nodes.
 type clientLinks struct {

@@ -13,7 +13,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
-	"schism/internal/clientlink"
+	"schism/nemesis/internal/clientlink"
 )
 
 // Health knows how the nodes themselves see their state.

@@ -3,8 +3,8 @@ package run
 import (
 	"schism/cluster"
 	"schism/history"
-	"schism/internal/clientlink"
 	"schism/internal/secrets"
+	"schism/nemesis"
 	"schism/workload"
 )
 
@@ -13,7 +13,7 @@ func (r *run) serving() []string { return r.s.Layout().Serving(r.s.Nodes()) }
 
 // forClients returns a node as drivers and client programs see it. With links, they reach it
 // through a proxy.
-func (r *run) forClients(name string, links *clientlink.Links) cluster.Node {
+func (r *run) forClients(name string, links *nemesis.ClientLinks) cluster.Node {
 	if links == nil && len(r.s.Layout().ClientsAt) == 0 {
 		return r.node(name)
 	}
@@ -31,8 +31,8 @@ func (r *run) dialDirectly(node string) workload.Client {
 // clientSide is the cluster as clients see it.
 type clientSide struct {
 	cluster.Cluster
-	nodes []string          // that serve clients
-	links *clientlink.Links // nil: there are no proxies
+	nodes []string             // that serve clients
+	links *nemesis.ClientLinks // nil: there are no proxies
 }
 
 func (c clientSide) Nodes() []string { return c.nodes }

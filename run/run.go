@@ -21,7 +21,6 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
-	"schism/internal/clientlink"
 	"schism/internal/logtime"
 	"schism/internal/pending"
 	"schism/nemesis"
@@ -95,7 +94,7 @@ type run struct {
 	cluster cluster.Cluster // nil if it did not start, or was removed after an error
 	roster  *nemesis.Roster
 	session clients.Session
-	links   *clientlink.Links                // nil: no fault names the clients
+	links   *nemesis.ClientLinks             // nil: no fault names the clients
 	unfit   atomic.Pointer[cluster.Incident] // what clients did wrong before the history begins
 	runner  *workload.Runner
 	watch   *observer.Observer
@@ -178,7 +177,7 @@ func (r *run) record(ctx context.Context) (err error) {
 		r.session.Close()
 	}()
 	if r.s.StrikesClients() {
-		r.links = clientlink.New(r.clientIncident)
+		r.links = nemesis.NewClientLinks(r.clientIncident)
 		defer r.links.Close()
 	}
 	if err := r.start(ctx); err != nil {
