@@ -38,9 +38,9 @@ var imports = []struct {
 	{"schism/internal/pending", []string{}},
 	{"schism/cluster/internal/netns", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/mesh",
 		"schism/cluster/netagent"}},
-	{"schism/internal/trial", []string{"schism/history", "schism/workload"}},
-	{"schism/internal/inline", []string{"schism/clients", "schism/cluster", "schism/cluster/templates",
-		"schism/configs/strictyaml", "schism/history", "schism/internal/trial", "schism/workload"}},
+	{"schism/clients/internal/trial", []string{"schism/history", "schism/workload"}},
+	{"schism/clients/internal/inline", []string{"schism/clients", "schism/cluster", "schism/cluster/templates",
+		"schism/configs/strictyaml", "schism/history", "schism/clients/internal/trial", "schism/workload"}},
 	{"schism/nemesis/internal/clientlink", []string{"schism/cluster", "schism/history"}},
 	{"schism/internal/models/...", []string{"schism/checker/...", "schism/history", "schism/internal/models/..."}},
 	{"schism/history/importers", []string{"schism/history", "schism/internal/models"}},
@@ -73,16 +73,16 @@ var imports = []struct {
 	// Neither a client nor a system under test sees scenarios, runs or checks.
 	{"schism/clients/...", []string{
 		"schism/clients/...", "schism/cluster", "schism/cluster/templates", "schism/cluster/watchdog",
-		"schism/configs/strictyaml", "schism/history", "schism/internal/trial", "schism/workload",
+		"schism/configs/strictyaml", "schism/history", "schism/clients/internal/trial", "schism/workload",
 	}},
 	{"schism/systems/...", []string{
 		"schism/systems", "schism/systems/commands", "schism/clients/...", "schism/cluster", "schism/cluster/templates",
-		"schism/configs/strictyaml", "schism/internal/inline",
+		"schism/configs/strictyaml", "schism/clients/internal/inline",
 		"schism/history", "schism/nemesis",
 	}},
 	{"schism/scenario", []string{
 		"schism/systems/...", "schism/clients/...", "schism/checker/...", "schism/cluster/...", "schism/configs/strictyaml",
-		"schism/docker", "schism/internal/inline", "schism/kubernetes/...",
+		"schism/docker", "schism/clients/internal/inline", "schism/kubernetes/...",
 		"schism/history", "schism/history/importers", "schism/nemesis", "schism/workload",
 	}},
 	{"schism/run/runtest", []string{"schism/cluster/clustertest", "schism/docker", "schism/internal/testenv"}},
@@ -91,7 +91,7 @@ var imports = []struct {
 		"schism/nemesis", "schism/scenario", "schism/systems", "schism/workload",
 	}},
 	{"schism/run/internal/...", []string{ // the parts of a run see no scenario
-		"schism/configs/strictyaml", "schism/internal/logline", "schism/internal/logtime", "schism/internal/trial",
+		"schism/configs/strictyaml", "schism/internal/logline", "schism/internal/logtime", "schism/clients/internal/trial",
 		"schism/internal/nodeset",
 		"schism/run/internal/...", "schism/checker/nodes", "schism/clock", "schism/cluster", "schism/history",
 		"schism/nemesis", "schism/systems", "schism/workload",
@@ -121,7 +121,7 @@ var imports = []struct {
 	{"schism/cmd/...", []string{
 		"schism/cmd/cli", "schism/cmd/internal/browse", "schism/cmd/internal/pack",
 		"schism/run/...", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/history",
-		"schism/clients/exec", "schism/cluster", "schism/internal/inline", "schism/workload", // to check a client
+		"schism/clients/exec", "schism/cluster", "schism/clients/internal/inline", "schism/workload", // to check a client
 		"schism/history/importers",
 		"schism/docker", "schism/systems/compose", // to ask images and compose files for their ports
 		"schism/cluster/netagent", "schism/cluster/internal/netns", "schism/kubernetes/...", "schism/targetnode",

@@ -14,10 +14,10 @@ import (
 
 	"schism/clients"
 	"schism/clients/exec"
+	"schism/clients/inline"
 	"schism/clients/mysql"
 	"schism/cluster"
 	"schism/configs/strictyaml"
-	"schism/internal/inline"
 	"schism/workload"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"schism/clients/inline"
 	"schism/cluster"
 	"schism/configs/strictyaml"
-	"schism/internal/inline"
 	"schism/internal/yamlnode"
 	"schism/kubernetes"
 	"schism/nemesis"

@@ -6,8 +6,8 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"schism/clients/inline"
 	"schism/configs/strictyaml"
-	"schism/internal/inline"
 	"schism/systems"
 	"schism/systems/commands"
 )

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"schism/clients"
+	"schism/clients/internal/trial"
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/reasons"
-	"schism/internal/trial"
 	"schism/workload"
 )
 

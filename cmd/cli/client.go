@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/clients/exec"
+	"schism/clients/inline"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
-	"schism/internal/inline"
 	"schism/internal/pending"
 	"schism/run"
 	"schism/workload"

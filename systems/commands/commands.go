@@ -14,11 +14,11 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"schism/clients/inline"
 	"schism/cluster"
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
 	"schism/history"
-	"schism/internal/inline"
 	"schism/internal/lazy"
 	"schism/systems"
 )
@@ -166,7 +166,7 @@ func (l *led) leader(ctx context.Context, n cluster.Node) (string, error) {
 	if output = strings.TrimSpace(output); err != nil || output == "" {
 		return "", err
 	}
-	leader, err := inline.FindNode(n, output, "")
+	leader, err := inline.FindNode(n, output)
 	if err == nil && leader == "" {
 		err = fmt.Errorf("the command leader printed %q, which is neither a node nor one of its addresses", output)
 	}

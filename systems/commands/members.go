@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"schism/clients/inline"
 	"schism/cluster"
-	"schism/internal/inline"
 	"schism/nemesis"
 	"schism/systems"
 )

@@ -17,7 +17,7 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/pending"
-	"schism/internal/trial"
+	"schism/internal/trialkey"
 	"schism/internal/wait"
 	"schism/run/internal/health"
 	"schism/run/internal/observer"
@@ -287,7 +287,7 @@ func (r *Reader) finalState(
 	ctx, cancel := context.WithTimeout(ctx, max(r.Timeout, r.Observer.Timeout()))
 	defer cancel()
 	state, err := system.State(ctx, r.node(node))
-	maps.DeleteFunc(state.State, func(key string, _ history.Value) bool { return key == Scratch || trial.IsKey(key) })
+	maps.DeleteFunc(state.State, func(key string, _ history.Value) bool { return key == Scratch || trialkey.Is(key) })
 	if r.ValueSize > 0 {
 		for key, value := range state.State {
 			state.State[key] = workload.Unpadded(value)

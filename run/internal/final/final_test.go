@@ -10,7 +10,7 @@ import (
 
 	"schism/cluster"
 	"schism/history"
-	"schism/internal/trial"
+	"schism/internal/trialkey"
 	"schism/run/internal/health"
 	"schism/run/internal/observer"
 	"schism/systems"
@@ -97,7 +97,7 @@ func TestReader_ForeignState(t *testing.T) {
 	for key, want := range map[string]struct {
 		ok   bool
 		keys int
-	}{"x": {true, 1}, "/x": {false, 1}, trial.Key(time.Now()): {true, 0}} {
+	}{"x": {true, 1}, "/x": {false, 1}, trialkey.New(time.Now()): {true, 0}} {
 		r, _ := unready(t)
 		r.Recorder, r.Keys = health.Unrecorded{}, []string{"x", "y"}
 		state, ok, err := r.finalState(t.Context(), holding{key: key}, 0, "n1", 0)

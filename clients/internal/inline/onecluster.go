@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
+	"schism/clients/internal/trial"
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/pending"
-	"schism/internal/trial"
 )
 
 // oneCluster adds a mistake to a checkup if another node still has no value for its key when the

@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"schism/clients"
+	"schism/clients/internal/trial"
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/pending"
-	"schism/internal/trial"
+	"schism/internal/trialkey"
 	"schism/workload"
 )
 
@@ -134,7 +135,7 @@ func (s *session) try(ctx context.Context, n cluster.Node, timeout, pause time.D
 	now, spoilt := time.Now(), false
 	kind, _ := workload.Find(s.Model) // a user's model has a workload of its name, whose generator the trials need
 	kind.Model, kind.Mix = s.Model, s.Mix
-	trials := trial.All(kind, trial.Key(now), now)
+	trials := trial.All(kind, trialkey.New(now), now)
 	result.first = trials[0]
 	for _, t := range trials {
 		if t.Then && spoilt {

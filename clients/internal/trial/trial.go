@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"schism/history"
-	"schism/internal/lazy"
+	"schism/internal/trialkey"
 	"schism/workload"
 )
 
@@ -44,14 +44,6 @@ func (t Trial) Judge(a workload.Answer) error {
 	return nil
 }
 
-// Key returns the key of trials that begin now.
-func Key(now time.Time) string { return fmt.Sprintf("k%d", now.UnixMilli()) }
-
-var keys = lazy.Regexp(`^k\d{13}a?$`)
-
-// IsKey reports whether trials use keys like this one. Workloads do not.
-func IsKey(key string) bool { return keys().MatchString(key) }
-
 // All has each operation of the workload at least once, and uses this queue if it needs one. Keys
 // and values depend on the time, because clients often get the first use of a key wrong.
 func All(kind workload.Kind, queue string, now time.Time) []Trial {
@@ -63,7 +55,7 @@ func All(kind workload.Kind, queue string, now time.Time) []Trial {
 }
 
 func trials(kind workload.Kind, queue string, now time.Time) []Trial {
-	model, key := kind.Model, Key(now)
+	model, key := kind.Model, trialkey.New(now)
 	value := func(i int64) history.Value { return history.Int(now.Unix() + i) }
 	is := func(want history.Value) func(history.Value) bool {
 		return func(v history.Value) bool { return bytes.Equal(v, want) }
