@@ -9,10 +9,10 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"schism/checker"
+	"schism/checker/judge"
 	"schism/checker/objects"
 	"schism/internal/lazy"
-	"schism/internal/models"
+	"schism/internal/usermodels"
 	"schism/workload"
 )
 
@@ -57,12 +57,18 @@ func AddModel(m Model) {
 		refuse("it needs Init and Step")
 	case p.Equal == nil && p.Init() != nil && !reflect.ValueOf(p.Init()).Comparable():
 		refuse("== cannot compare its states, so it needs Equal")
-	}
-	if other, taken := workload.Find(m.Name); taken && other.Model != m.Name || !models.Add(models.Model{
-		Name: m.Name, Object: m.Name, About: about, Ops: models.Asking(names...), Check: models.Linearizable,
-		New: func(l checker.Limits) checker.Checker { return objects.Own(m.Name, p, l) },
-	}) {
+	case isBuiltIn(m.Name):
 		refuse("schism has a model or a workload of this name")
 	}
+	usermodels.Add(usermodels.Model{Name: m.Name, About: about, Operations: names, Porcupine: p})
 	workload.Add(workload.Own(m.Name, about, maps.Clone(m.Operations)))
+}
+
+// isBuiltIn reports whether a model or a workload that comes with schism has this name.
+func isBuiltIn(name string) bool {
+	if other, taken := workload.Find(name); taken && other.Model != name {
+		return true
+	}
+	_, err := judge.FindModel(name)
+	return err == nil && !slices.ContainsFunc(usermodels.All(), func(m usermodels.Model) bool { return m.Name == name })
 }

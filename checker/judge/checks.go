@@ -12,15 +12,15 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/internal/eventual"
+	"schism/checker/internal/sequential"
+	"schism/checker/internal/settled"
 	"schism/checker/liveness"
 	"schism/checker/nodes"
 	"schism/checker/session"
 	"schism/checker/staleness"
 	"schism/checker/txn"
 	"schism/history"
-	"schism/internal/models/eventual"
-	"schism/internal/models/sequential"
-	"schism/internal/models/settled"
 )
 
 // Promise is what a system must guarantee. It contains everything that a check can depend on.

@@ -7,7 +7,6 @@ import (
 	"schism/checker"
 	"schism/checker/txn"
 	"schism/configs/strictyaml"
-	"schism/internal/models"
 )
 
 // AtLevel returns the model with the checker of an isolation level. An empty level is the
@@ -46,7 +45,7 @@ func IsolationLevels() []txn.Level { return txn.Isolations() }
 
 // modelsOf returns the models whose default check this is.
 func modelsOf(check string) (names []string) {
-	for _, m := range models.All() {
+	for _, m := range Models() {
 		if m.Check == check {
 			names = append(names, m.Name)
 		}

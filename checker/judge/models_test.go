@@ -25,9 +25,9 @@ func TestModels_Judged(t *testing.T) {
 		if m.New(checker.Limits{}) == nil {
 			t.Errorf("the model %s has no checker", m.Name)
 		}
-		if !slices.ContainsFunc(importers.Models(), func(i importers.Model) bool { return i.Name == m.Name }) {
-			t.Errorf("the importers do not know the model %s", m.Name)
-		}
+	}
+	if !slices.EqualFunc(Models(), importers.Models(), func(m Model, i importers.Model) bool { return m.Name == i.Name }) {
+		t.Errorf("the judge has the models %s, but the importers have %v", ModelNames(), importers.Models())
 	}
 	if !slices.IsSortedFunc(Models(), func(a, b Model) int { return strings.Compare(a.Name, b.Name) }) {
 		t.Error("the models are not sorted by name")

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/internal/settled"
 	"schism/checker/nodes"
 	"schism/checker/txn"
 	"schism/history"
-	"schism/internal/models/settled"
 )
 
 // uncovered says which gross failures the checks of a run allow. TestGrossFailures in package run

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"schism/history"
-	"schism/internal/models"
 )
 
 // Model says what the keys of a history are, as far as the importers need to know: which operations
@@ -33,30 +32,17 @@ type Op struct {
 type Shape uint8
 
 const (
-	Returns   = Shape(models.Returns)   // no argument; the result is what the operation saw
-	Lists     = Shape(models.Lists)     // the same, but the result is a collection without an order
-	Takes     = Shape(models.Takes)     // the argument is one value
-	Changes   = Shape(models.Changes)   // the argument is [from to]
-	Names     = Shape(models.Names)     // no argument, or one value
-	Transacts = Shape(models.Transacts) // the argument has reads, writes and appends; the result adds what was read
-	Shows     = Shape(models.Shows)     // no argument; the result has the balances of accounts
-	Moves     = Shape(models.Moves)     // the argument is {from, to, amount}
-	Asks      = Shape(models.Asks)      // the argument and the result are any values
-	Bare      = Shape(models.Bare)      // no argument and no result
+	Returns   Shape = iota // no argument; the result is what the operation saw
+	Lists                  // the same, but the result is a collection without an order
+	Takes                  // the argument is one value
+	Changes                // the argument is [from to]
+	Names                  // no argument, or one value
+	Transacts              // the argument has reads, writes and appends; the result adds what was read
+	Shows                  // no argument; the result has the balances of accounts
+	Moves                  // the argument is {from, to, amount}
+	Asks                   // the argument and the result are any values
+	Bare                   // no argument and no result
 )
-
-// Models returns all models for which histories can be read, under the names of `schism check
-// --model`.
-func Models() (all []Model) {
-	for _, m := range models.All() {
-		var ops []Op
-		for _, op := range m.Ops {
-			ops = append(ops, Op{op.F, Shape(op.Value), slices.Clone(op.Parts), slices.Clone(op.Also)})
-		}
-		all = append(all, Model{m.Name, m.Object, ops})
-	}
-	return all
-}
 
 func modelNamed(name string) (Model, bool) {
 	all := Models()

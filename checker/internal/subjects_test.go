@@ -1,4 +1,4 @@
-package models_test
+package internal_test
 
 import (
 	"cmp"
@@ -11,14 +11,14 @@ import (
 
 	"schism/checker"
 	"schism/checker/checkertest"
+	"schism/checker/internal/eventual"
+	"schism/checker/internal/offsets"
+	"schism/checker/internal/predicate"
+	"schism/checker/internal/sequential"
 	"schism/checker/objects"
 	"schism/checker/register"
 	"schism/checker/txn"
 	"schism/history"
-	"schism/internal/models/eventual"
-	"schism/internal/models/offsets"
-	"schism/internal/models/predicate"
-	"schism/internal/models/sequential"
 )
 
 type (
