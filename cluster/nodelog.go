@@ -3,6 +3,8 @@ package cluster
 import (
 	"os"
 	"path/filepath"
+
+	"schism/internal/logline"
 )
 
 // Logs is an optional interface of a Cluster.
@@ -12,7 +14,7 @@ type Logs interface {
 }
 
 // LogFile returns the path of the log of a node.
-func (s Spec) LogFile(node string) string { return filepath.Join(s.Dir, "nodes", node, node+".log") }
+func (s Spec) LogFile(node string) string { return logline.File(s.Dir, node) }
 
 // OpenLog opens the log of a node, to which all its starts append.
 func (s Spec) OpenLog(node string) (*os.File, error) {

@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"strconv"
 	"time"
+
+	"schism/internal/reasons"
 )
 
 // Kind is the type of an event: the start or the outcome of an operation. The names are Jepsen's.
@@ -115,14 +117,14 @@ const (
 )
 
 // Mismatch is the Error of a cas that failed because the value was not the expected one.
-const Mismatch = "mismatch"
+const Mismatch = reasons.Mismatch
 
 // Aborted is the Error of a transaction that had no effect because the workload asked for that.
-const Aborted = "aborted, as the workload asked"
+const Aborted = reasons.Aborted
 
 // Compacted is the Error of a poll or a watch that asked for records which the system has dropped.
 // Found is then the first offset that it can still serve.
-const Compacted = "compacted"
+const Compacted = reasons.Compacted
 
 // Final is the Name of a read that was sent after the system had had its time to settle.
 const Final = "final read"
@@ -133,7 +135,7 @@ const NotSent = "not sent: "
 // Served reports whether a system that works gives this answer: the operation succeeded, or it
 // failed only because of what it asked for.
 func Served(outcome Kind, why string) bool {
-	return outcome == OK || outcome == Fail && (why == Mismatch || why == Aborted || why == Compacted)
+	return outcome == OK || outcome == Fail && reasons.IsServed(why)
 }
 
 // Malformed begins the Error of an operation whose answer arrived completely but makes no sense: it

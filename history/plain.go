@@ -1,47 +1,11 @@
 package history
 
-import (
-	"fmt"
-	"strings"
-	"unicode"
-	"unicode/utf16"
-	"unicode/utf8"
-)
+import "schism/internal/plain"
 
 // Plain makes text from files safe to show on a terminal or a page. It spells out control
 // characters, and marks that cannot be seen or that change the direction of the text around them:
 // U+202E makes "x = 12" read "21 = x". Line ends and tabs stay. JSON keeps its meaning.
-func Plain(text string) string { return spellOut(text, "\n\t") }
+func Plain(text string) string { return plain.Text(text, "\n\t") }
 
 // PlainLine is Plain for a part of a line, such as a name: it spells out line ends and tabs too.
-func PlainLine(text string) string { return spellOut(text, "") }
-
-func spellOut(text, keep string) string {
-	var b strings.Builder
-	before := rune(0)
-	for len(text) > 0 {
-		c, size := utf8.DecodeRuneInString(text)
-		switch {
-		case c == utf8.RuneError && size == 1:
-			fmt.Fprintf(&b, `\x%02x`, text[0])
-		case visible(c, before) || strings.ContainsRune(keep, c):
-			b.WriteString(text[:size])
-		default:
-			for _, unit := range utf16.AppendRune(nil, c) {
-				fmt.Fprintf(&b, `\u%04x`, unit)
-			}
-		}
-		before, text = c, text[size:]
-	}
-	return b.String()
-}
-
-// visible reports whether c can be shown after the character before it. Joiners are a part of many
-// emoji and of some scripts; after a Latin letter they would only hide.
-func visible(c, before rune) bool {
-	const nonJoiner, joiner = '\u200c', '\u200d'
-	if c == nonJoiner || c == joiner {
-		return before >= utf8.RuneSelf
-	}
-	return !unicode.In(c, unicode.C, unicode.Zl, unicode.Zp)
-}
+func PlainLine(text string) string { return plain.Text(text, "") }

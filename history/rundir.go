@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"schism/internal/logline"
 )
 
 // RunDir is the directory with all files of one run. Commands that use a finished run read nothing
@@ -20,9 +22,8 @@ func (d RunDir) Report() string   { return filepath.Join(string(d), "report.html
 func (d RunDir) Proof() string    { return filepath.Join(string(d), "proof.html") }
 func (d RunDir) Log() string      { return filepath.Join(string(d), "schism.log") }
 func (d RunDir) Clients() string  { return filepath.Join(string(d), "clients") }
-func (d RunDir) NodeLog(node string) string {
-	return filepath.Join(string(d), "nodes", node, node+".log")
-}
+
+func (d RunDir) NodeLog(node string) string { return logline.File(string(d), node) }
 
 // DataFolder has the nodes' data after an anomaly.
 const DataFolder = "data"

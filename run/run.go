@@ -190,7 +190,7 @@ func (r *run) record(ctx context.Context) (err error) {
 			r.cluster = nil
 		}
 	}()
-	endStamps := logtime.Stamp(r.dir, r.s.Nodes())
+	endStamps := logtime.Stamp(string(r.dir), r.s.Nodes())
 	defer func() {
 		if err := endStamps(); err != nil {
 			r.log.Printf("! the report will lack logs: %v", err)

@@ -3,6 +3,7 @@
 package logline
 
 import (
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +11,9 @@ import (
 
 	"schism/internal/lazy"
 )
+
+// File returns the path of a node's log in the directory of a run.
+func File(dir, node string) string { return filepath.Join(dir, "nodes", node, node+".log") }
 
 // Wildcard stands in a kind for all that was masked.
 const Wildcard = "*"

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"schism/history"
 	"schism/internal/logline"
 )
 
@@ -122,7 +121,7 @@ func newReader(dir fs.FS, q Query) *reader {
 
 // open adds the log of a node, if it can be read. It returns the function that closes it.
 func (r *reader) open(node string) func() {
-	file, err := r.dir.Open(filepath.ToSlash(history.RunDir(".").NodeLog(node)))
+	file, err := r.dir.Open(filepath.ToSlash(logline.File(".", node)))
 	if err != nil {
 		return func() {}
 	}

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"schism/history"
+	"schism/internal/logline"
 )
 
 func must(t *testing.T, err error) {
@@ -23,10 +23,10 @@ func must(t *testing.T, err error) {
 
 func TestStampAndRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		dir, nodes, logs := history.RunDir(t.TempDir()), []string{"n1", "n2", "no log"}, make(map[string]*os.File)
+		dir, nodes, logs := t.TempDir(), []string{"n1", "n2", "no log"}, make(map[string]*os.File)
 		for _, node := range nodes[:2] {
-			must(t, os.MkdirAll(filepath.Dir(dir.NodeLog(node)), 0o755))
-			log, err := os.Create(dir.NodeLog(node))
+			must(t, os.MkdirAll(filepath.Dir(logline.File(dir, node)), 0o755))
+			log, err := os.Create(logline.File(dir, node))
 			must(t, err)
 			defer log.Close()
 			logs[node] = log
@@ -44,7 +44,7 @@ func TestStampAndRead(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 		must(t, end())
-		e := Read(os.DirFS(string(dir)), Query{Start: start, Nodes: nodes, From: time.Second, To: 4 * time.Second,
+		e := Read(os.DirFS(dir), Query{Start: start, Nodes: nodes, From: time.Second, To: 4 * time.Second,
 			Moments: []time.Duration{3 * time.Second}})
 		var got []string
 		for _, l := range e.Lines {

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"schism/history"
+	"schism/internal/logline"
 )
 
 // File is in a run's directory. Each line has a time in microseconds since 1970, the size that a
@@ -22,16 +22,16 @@ const File = "logtimes.txt"
 const tick = 5 * time.Millisecond
 
 // Stamp notes the growth of those logs that exist now, until end is called.
-func Stamp(dir history.RunDir, nodes []string) (end func() error) {
+func Stamp(dir string, nodes []string) (end func() error) {
 	return StampCopies(dir, dir, nodes, func(string) int64 { return 0 })
 }
 
 // StampCopies is Stamp for a run whose nodes log to another directory. The run gets a copy of each
 // log later, from an offset on.
-func StampCopies(dir, logs history.RunDir, nodes []string, offset func(node string) int64) (end func() error) {
+func StampCopies(dir, logs string, nodes []string, offset func(node string) int64) (end func() error) {
 	s := &stamper{start: time.Now()}
 	for _, node := range nodes {
-		if file, err := os.Open(logs.NodeLog(node)); err == nil {
+		if file, err := os.Open(logline.File(logs, node)); err == nil {
 			s.logs = append(s.logs, &growing{node: node, file: file, offset: offset(node)})
 		}
 	}
@@ -39,7 +39,7 @@ func StampCopies(dir, logs history.RunDir, nodes []string, offset func(node stri
 		return func() error { return nil }
 	}
 	stop, done := make(chan struct{}), make(chan error, 1)
-	go func() { done <- s.write(filepath.Join(string(dir), File), stop) }()
+	go func() { done <- s.write(filepath.Join(dir, File), stop) }()
 	return func() error {
 		close(stop)
 		err := <-done
@@ -69,17 +69,18 @@ func (s *stamper) write(path string, stop <-chan struct{}) error {
 	}
 	out, ticker := bufio.NewWriter(file), time.NewTicker(tick)
 	defer ticker.Stop()
-	for s.look(out); ; s.look(out) {
+	for {
+		s.noteGrowth(out)
 		select {
 		case <-ticker.C:
 		case <-stop:
-			s.look(out)
+			s.noteGrowth(out)
 			return errors.Join(out.Flush(), file.Close())
 		}
 	}
 }
 
-func (s *stamper) look(out *bufio.Writer) {
+func (s *stamper) noteGrowth(out *bufio.Writer) {
 	for _, l := range s.logs {
 		if size, err := l.file.Seek(0, io.SeekEnd); err == nil && size-l.offset > l.size {
 			l.size = size - l.offset

@@ -8,10 +8,20 @@ import (
 	"slices"
 	"strings"
 
-	"schism/configs/strictyaml"
-	"schism/history"
 	"schism/internal/lazy"
+	"schism/internal/plain"
+	"schism/internal/secrets"
 )
+
+// Package history explains these reasons.
+const (
+	Mismatch  = "mismatch"
+	Aborted   = "aborted, as the workload asked"
+	Compacted = "compacted"
+)
+
+// IsServed reports whether an operation failed only because of what it asked for.
+func IsServed(why string) bool { return why == Mismatch || why == Aborted || why == Compacted }
 
 // Count counts reasons. The zero value is empty. It is not safe for concurrent use.
 type Count struct{ times map[answer]int }
@@ -66,9 +76,7 @@ func groups(times map[answer]int) []group {
 // refusal matches what healthy nodes answer when they do not lead. It only orders reasons.
 var refusal = lazy.Regexp(`(?i)not[ _-]?(the |a )?(leader|master|primary)|redirect|\bmoved\b|read[ _-]?only`)
 
-func (g group) routine() bool {
-	return history.Served(history.Fail, g.example) || refusal().MatchString(g.example)
-}
+func (g group) routine() bool { return IsServed(g.example) || refusal().MatchString(g.example) }
 
 func words(groups []group, width int) string {
 	var all []string
@@ -116,7 +124,7 @@ func (c *Count) ByNode() string {
 	}
 	var real, routine []string
 	for _, p := range parts {
-		text := strings.TrimPrefix(history.PlainLine(strings.Join(p.nodes, ", "))+": "+words(p.groups, 200), ": ")
+		text := strings.TrimPrefix(plain.Text(strings.Join(p.nodes, ", "), "")+": "+words(p.groups, 200), ": ")
 		if p.groups[0].routine() {
 			routine = append(routine, text)
 		} else {
@@ -158,7 +166,7 @@ func withoutKey(text, key string) string {
 // characters, and no longer than width. It leaves out the middle, because a chain of errors and a
 // traceback have their cause at the end.
 func Line(text string, width int) string {
-	line := []rune(history.PlainLine(strings.Join(strings.Fields(strictyaml.Mask(text)), " ")))
+	line := []rune(plain.Text(strings.Join(strings.Fields(secrets.Mask(text)), " "), ""))
 	if len(line) <= width {
 		return string(line)
 	}

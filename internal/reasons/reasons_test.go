@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"schism/configs/strictyaml"
+	"schism/internal/secrets"
 )
 
 func TestCount_RoutineRefusalHidesNothing(t *testing.T) {
@@ -38,8 +38,8 @@ func TestShape_KeepsWords(t *testing.T) {
 }
 
 func TestLine(t *testing.T) {
-	t.Setenv("REASONS_PASSWORD", "open  sesame")
-	password := strictyaml.Expand("${REASONS_PASSWORD}")
+	const password = "open  sesame"
+	secrets.Add(password, "${REASONS_PASSWORD}")
 	got := Line("\x1b]0;x\a\r\n"+strings.Repeat("frame\n", 50)+"wrong password "+password, 70)
 	if want := `\u001b]0;x\u0007 frame frame frame …wrong password ${REASONS_PASSWORD}`; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)

@@ -66,7 +66,7 @@ func (r *reuse) start(ctx context.Context, on cluster.Runtime, spec cluster.Spec
 		r.cluster = started
 	}
 	r.runs++
-	r.endStamps = logtime.StampCopies(history.RunDir(spec.Dir), history.RunDir(r.dir), spec.Nodes,
+	r.endStamps = logtime.StampCopies(spec.Dir, r.dir, spec.Nodes,
 		func(node string) int64 { return seen[history.RunDir("").NodeLog(node)] })
 	return r.cluster, nil
 }
