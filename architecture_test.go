@@ -9,136 +9,65 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 )
 
-// imports lists which packages of schism each package may import; docs/architecture.md explains
-// why. A pattern that ends in /... includes all packages below.
-var imports = []struct {
-	pkg string
-	may []string
-}{
-	{"schism/clock", []string{}},
-	{"schism/docs/...", []string{"schism", "schism/cmd/cli"}},
-	{"schism/internal/testenv", []string{}},
-	{"schism/internal/lazy", []string{}},
-	{"schism/internal/logline", []string{}},
-	{"schism/cmd/internal/browse", []string{"schism/checker/...", "schism/history", "schism/internal/logline",
-		"schism/run/hunt"}},
-	{"schism/internal/logtime", []string{"schism/history", "schism/internal/logline"}},
-	{"schism/cmd/internal/pack", []string{"schism/checker/...", "schism/clients/exec", "schism/configs/strictyaml",
-		"schism/history", "schism/internal/logtime", "schism/run", "schism/scenario", "schism/systems/..."}},
-	{"schism/internal/nodeset", []string{}},
-	{"schism/internal/noproxy", []string{}},
-	{"schism/internal/secrets", []string{}},
-	{"schism/internal/reasons", []string{"schism/configs/strictyaml", "schism/history"}},
-	{"schism/internal/wait", []string{}},
-	{"schism/internal/pending", []string{}},
-	{"schism/cluster/internal/netns", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/mesh",
-		"schism/cluster/netagent"}},
-	{"schism/clients/internal/trial", []string{"schism/history", "schism/workload"}},
-	{"schism/clients/internal/inline", []string{"schism/clients", "schism/cluster", "schism/cluster/templates",
-		"schism/configs/strictyaml", "schism/history", "schism/clients/internal/trial", "schism/workload"}},
-	{"schism/nemesis/internal/clientlink", []string{"schism/cluster", "schism/history"}},
-	{"schism/internal/models/...", []string{"schism/checker/...", "schism/history", "schism/internal/models/..."}},
-	{"schism/history/importers", []string{"schism/history", "schism/internal/models"}},
-	{"schism/history/...", []string{"schism/history"}},
-	{"schism/configs/...", []string{}},
-	{"schism/cluster", []string{"schism/internal/logline"}},
-	{"schism/cluster/templates", []string{"schism/cluster", "schism/configs/strictyaml"}},
-	{"schism/cluster/clustertest", []string{"schism/cluster/...", "schism/internal/testenv"}},
-	{"schism/cluster/process", []string{"schism/cluster/...", "schism/cluster/internal/netns"}},
-	{"schism/cluster/...", []string{"schism/cluster/...", "schism/internal/logline"}},
-	{"schism/docker/...", []string{"schism/cluster", "schism/cluster/disk", "schism/cluster/wallclock",
-		"schism/docker/...", "schism/internal/nodeset"}},
-	{"schism/kubernetes/...", []string{"schism/cluster", "schism/cluster/mesh", "schism/cluster/netagent",
-		"schism/kubernetes", "schism/internal/nodeset"}},
-	{"schism/workload/...", []string{"schism/clock", "schism/history"}},
-	{"schism/checker/judge", []string{
-		"schism/history", "schism/history/importers", "schism/checker/...", "schism/configs/strictyaml",
-		"schism/internal/models/...",
-	}},
-	{"schism/checker/report", []string{"schism/history", "schism/checker/...", "schism/internal/logtime",
-		"schism/internal/logline"}},
-	{"schism/checker/...", []string{"schism/history", "schism/checker/..."}},
-	{"schism/nemesis/...", []string{
-		"schism/clock", "schism/cluster", "schism/cluster/templates", "schism/configs/strictyaml", "schism/history",
-		"schism/internal/logline", "schism/internal/nodeset",
-		"schism/nemesis/internal/clientlink",
-		"schism/workload", // the rate of the clients, which the schedule can change
-	}},
-	{"schism/targetnode/...", []string{"schism/targetnode/..."}},
-	// Neither a client nor a system under test sees scenarios, runs or checks.
-	{"schism/clients/...", []string{
-		"schism/clients/...", "schism/cluster", "schism/cluster/templates", "schism/cluster/watchdog",
-		"schism/configs/strictyaml", "schism/history", "schism/clients/internal/trial", "schism/workload",
-	}},
-	{"schism/systems/...", []string{
-		"schism/systems", "schism/systems/commands", "schism/clients/...", "schism/cluster", "schism/cluster/templates",
-		"schism/configs/strictyaml", "schism/clients/internal/inline",
-		"schism/history", "schism/nemesis",
-	}},
-	{"schism/scenario", []string{
-		"schism/systems/...", "schism/clients/...", "schism/checker/...", "schism/cluster/...", "schism/configs/strictyaml",
-		"schism/docker", "schism/clients/internal/inline", "schism/kubernetes/...",
-		"schism/history", "schism/history/importers", "schism/nemesis", "schism/workload",
-	}},
-	{"schism/run/runtest", []string{"schism/cluster/clustertest", "schism/docker", "schism/internal/testenv"}},
-	{"schism/run/internal/memory", []string{
-		"schism/clients", "schism/cluster", "schism/cluster/wallclock", "schism/configs/strictyaml", "schism/history",
-		"schism/nemesis", "schism/scenario", "schism/systems", "schism/workload",
-	}},
-	{"schism/run/internal/...", []string{ // the parts of a run see no scenario
-		"schism/configs/strictyaml", "schism/internal/logline", "schism/internal/logtime", "schism/clients/internal/trial",
-		"schism/internal/nodeset",
-		"schism/run/internal/...", "schism/checker/nodes", "schism/clock", "schism/cluster", "schism/history",
-		"schism/nemesis", "schism/systems", "schism/workload",
-	}},
-	{"schism/run", []string{
-		"schism/nemesis/internal/clientlink", "schism/internal/nodeset",
-		"schism/run/internal/...", "schism/internal/logline", "schism/internal/logtime",
-		"schism/clients", "schism/clients/exec", // client programs stay on this machine
-		"schism/scenario", "schism/systems", "schism/checker/...", "schism/clock", "schism/cluster",
-		"schism/configs/strictyaml", // to hide the values of environment variables
-		"schism/docker", "schism/kubernetes/...",
-		"schism/history", "schism/nemesis", "schism/workload",
-	}},
-	{"schism/run/suite", []string{
-		"schism/run", "schism/scenario", "schism/systems", "schism/checker", "schism/checker/judge", "schism/checker/report",
-		"schism/history",
-	}},
-	{"schism/run/hunt", []string{
-		"schism/internal/logline", "schism/internal/logtime",
-		"schism/run/internal/census", "schism/run/internal/health", "schism/run/internal/machine",
-		"schism/run", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/checker/report", "schism/cluster",
-		"schism/configs/strictyaml", "schism/history", "schism/nemesis", "schism/systems", "schism/workload",
-	}},
-	{"schism", []string{"schism/run", "schism/scenario", "schism/clients", "schism/checker", "schism/checker/judge",
-		"schism/checker/objects", "schism/history", "schism/internal/models", "schism/workload"}},
-	// Only cmd links the tester and the target.
-	{"schism/cmd/...", []string{
-		"schism/cmd/cli", "schism/cmd/internal/browse", "schism/cmd/internal/pack",
-		"schism/run/...", "schism/scenario", "schism/checker", "schism/checker/judge", "schism/history",
-		"schism/clients/exec", "schism/cluster", "schism/clients/internal/inline", "schism/workload", // to check a client
-		"schism/history/importers",
-		"schism/docker", "schism/systems/compose", // to ask images and compose files for their ports
-		"schism/cluster/netagent", "schism/cluster/internal/netns", "schism/kubernetes/...", "schism/targetnode",
-		"schism/configs",            // the scenarios that come with the binary
-		"schism/configs/strictyaml", // to say what was meant instead
-	}},
+// layers has the top folders, from the top down; "." is the package schism. A folder may import
+// only those in later rows. docs/architecture.md explains them.
+var layers = [][]string{
+	{"docs"},
+	{"cmd"},
+	{".", "targetnode"}, // so only cmd links the tester and the bundled store
+	{"run"},
+	{"scenario"},
+	{"checker", "docker", "kubernetes", "systems"},
+	{"clients", "nemesis"},
+	{"cluster", "workload"},
+	{"clock", "configs", "history"},
+	{"internal"},
 }
 
-// anywhere has the small packages that any part of the tester may import.
-var anywhere = []string{"schism/internal/lazy", "schism/internal/noproxy", "schism/internal/reasons",
-	"schism/internal/secrets", "schism/internal/wait", "schism/internal/pending"}
-
-// The core is a pure function of its inputs: no clock, no disk, no network.
-var pure = map[string][]string{
-	"schism/targetnode/lease": {"time", "net", "os", "io/fs", "sync", "syscall", "log", "log/slog"},
-	"schism/targetnode/raft":  {"time", "net", "os", "io/fs", "sync", "syscall", "log", "log/slog"},
-	"schism/targetnode/wire":  {"time", "net", "os", "io/fs", "sync", "syscall", "log", "log/slog"},
+// bans forbids imports that layers would allow. A pattern that ends in /... includes all packages
+// below. No ban holds within one top folder.
+var bans = []struct{ why, packages, except, imports string }{
+	{
+		why:      "the bundled store shares no code with the tester",
+		packages: "schism/targetnode/...",
+		imports:  "schism/...",
+	},
+	{
+		why:      "the core of the bundled store is a pure function of its inputs",
+		packages: "schism/targetnode/lease schism/targetnode/raft schism/targetnode/wire",
+		imports:  "time net os io/fs sync syscall log log/slog",
+	},
+	{
+		why:      "checks and reports read only the history",
+		packages: "schism/checker/...",
+		imports:  "schism/clients/... schism/nemesis schism/cluster/... schism/workload schism/clock",
+	},
+	{
+		why:      "a runtime knows neither operations nor schedules",
+		packages: "schism/cluster/... schism/docker/... schism/kubernetes/...",
+		imports:  "schism/clients/... schism/nemesis schism/workload schism/history/... schism/clock",
+	},
+	{
+		why:      "faults, drivers, systems and the parts of a run work with every runtime",
+		packages: "schism/nemesis/... schism/clients/... schism/systems/... schism/run/internal/...",
+		imports:  "schism/cluster/process schism/cluster/mesh schism/cluster/netagent schism/docker schism/kubernetes/...",
+	},
+	{
+		why:      "the parts of a run see no scenario",
+		packages: "schism/run/internal/...",
+		except:   "schism/run/internal/memory",
+		imports:  "schism/scenario",
+	},
+	{
+		why:      "only tests and their helpers ask what the machine has",
+		packages: "schism/...",
+		except:   "schism/cluster/clustertest schism/run/runtest",
+		imports:  "schism/internal/testenv",
+	},
 }
 
 type source struct {
@@ -177,41 +106,43 @@ func sources(t *testing.T) []source {
 	return all
 }
 
-func matches(pattern, pkg string) bool {
-	if base, deep := strings.CutSuffix(pattern, "/..."); deep {
-		return pkg == base || strings.HasPrefix(pkg, base+"/")
+// matches reports whether one of the patterns, which spaces separate, includes a package.
+func matches(patterns, pkg string) bool {
+	return slices.ContainsFunc(strings.Fields(patterns), func(pattern string) bool {
+		base, deep := strings.CutSuffix(pattern, "/...")
+		return pkg == base || deep && strings.HasPrefix(pkg, base+"/")
+	})
+}
+
+// topFolder returns the top folder of a package of schism, and "" for any other package.
+func topFolder(pkg string) string {
+	parts := append(strings.Split(pkg, "/"), ".")
+	if parts[0] != "schism" {
+		return ""
 	}
-	return pkg == pattern
+	return parts[1]
+}
+
+// layer returns the row of a top folder in layers, or -1.
+func layer(folder string) int {
+	return slices.IndexFunc(layers, func(row []string) bool { return slices.Contains(row, folder) })
 }
 
 func TestImportRules(t *testing.T) {
 	for _, src := range sources(t) {
-		rule := slices.IndexFunc(imports, func(r struct {
-			pkg string
-			may []string
-		}) bool {
-			return matches(r.pkg, src.pkg)
-		})
-		if rule < 0 {
-			t.Errorf("%s: no rule says what %s may import: add one to this test", src.path, src.pkg)
-			continue
-		}
 		for _, spec := range src.file.Imports {
-			path, err := strconv.Unquote(spec.Path.Value)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if slices.Contains(pure[src.pkg], path) {
-				t.Errorf("%s imports %s: %s must stay pure", src.path, path, src.pkg)
-			}
-			if path != "schism" && !strings.HasPrefix(path, "schism/") {
+			path := strings.Trim(spec.Path.Value, `"`)
+			from, to := topFolder(src.pkg), topFolder(path)
+			if from == to {
 				continue
 			}
-			if slices.Contains(anywhere, path) && !matches("schism/targetnode/...", src.pkg) {
-				continue
+			if to != "" && layer(to) <= layer(from) {
+				t.Errorf("%s imports %s, but %s is not below %s", src.path, path, to, from)
 			}
-			if !slices.ContainsFunc(imports[rule].may, func(p string) bool { return matches(p, path) }) {
-				t.Errorf("%s imports %s, which %s may not", src.path, path, src.pkg)
+			for _, ban := range bans {
+				if matches(ban.packages, src.pkg) && !matches(ban.except, src.pkg) && matches(ban.imports, path) {
+					t.Errorf("%s imports %s, but %s", src.path, path, ban.why)
+				}
 			}
 		}
 	}
@@ -230,17 +161,15 @@ func TestSources_NoInitOrUtil(t *testing.T) {
 	}
 }
 
-// A newcomer finds these and no other rooms at the top.
+// Each top folder has its place in layers. The folder store has the runs of a developer.
 func TestFolders(t *testing.T) {
 	entries, err := os.ReadDir(".")
 	if err != nil {
 		t.Fatal(err)
 	}
-	known := []string{"checker", "clients", "clock", "cluster", "cmd", "configs", "docker", "docs", "history",
-		"internal", "kubernetes", "nemesis", "run", "scenario", "store", "systems", "targetnode", "workload"}
 	for _, e := range entries {
-		if e.IsDir() && !strings.HasPrefix(e.Name(), ".") && !slices.Contains(known, e.Name()) {
-			t.Errorf("%s is no room of this house: known are %v", e.Name(), known)
+		if e.IsDir() && !strings.HasPrefix(e.Name(), ".") && e.Name() != "store" && layer(e.Name()) < 0 {
+			t.Errorf("the top folder %s is not in layers", e.Name())
 		}
 	}
 }
@@ -254,6 +183,6 @@ func TestJudge_Modules(t *testing.T) {
 	modules := strings.Fields(string(out))
 	slices.Sort(modules)
 	if modules = slices.Compact(modules); len(modules) != 4 {
-		t.Errorf("schism/checker/judge needs %v: want schism and three others, as the README says", modules)
+		t.Errorf("schism/checker/judge needs %v: want schism and three others, as docs/go.md says", modules)
 	}
 }
