@@ -181,25 +181,6 @@ type FinalState struct {
 	State   map[string]Value `json:"state"`
 }
 
-// Role is the value of an Observer event with F "role": how a node sees its own role. It is
-// recorded when it changes.
-type Role struct {
-	Role   string `json:"role"` // leader, candidate, pre-candidate, follower; "down" if it does not answer
-	Term   uint64 `json:"term"`
-	Leader string `json:"leader,omitempty"` // the leader that it follows
-	Region Region `json:"region,omitzero"`
-}
-
-// Region is what a node knows about the region lease. It is zero if the system has none.
-type Region struct {
-	Holder string `json:"holder,omitempty"` // "": no node has held it yet
-	Epoch  uint64 `json:"epoch,omitempty"`
-	Holds  bool   `json:"holds,omitempty"` // this node is the holder, and its lease is valid
-}
-
-// RoleChange is the F of observer events with a Role.
-const RoleChange = "role"
-
 // Behind is the F of observer events about a node that applied nothing for long while clients ran,
 // or that had not caught up when the run stopped waiting for it. The value is a Lag.
 const Behind = "behind"

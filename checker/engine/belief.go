@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -18,17 +17,19 @@ func belief(h *history.History, o *history.Operation) string {
 	if o.Node == "" || o.F == history.FinalRead {
 		return ""
 	}
-	x := observed{h}
+	x := observed{h, h.Sightings()}
 	return x.roleBelief(o) + x.leaseBelief(o)
 }
 
 // observed is what the observer recorded about the nodes.
-type observed struct{ h *history.History }
+type observed struct {
+	h    *history.History
+	seen history.Sightings
+}
 
 func (x observed) roleBelief(o *history.Operation) string {
 	role, known := x.role(o.Node, o.CallTime)
 	cut := x.cutOff(o.Node, o.CallTime)
-	leads := role.Role == "leader"
 	ofTerm, inTerm := fmt.Sprintf(" of term %d", role.Term), fmt.Sprintf(" in term %d", role.Term)
 	if role.Term == 0 { // a system without terms
 		ofTerm, inTerm = "", ""
@@ -38,11 +39,11 @@ func (x observed) roleBelief(o *history.Operation) string {
 		text, node = fmt.Sprintf(" %s was cut off from %s.", o.Node, cut), "it"
 	}
 	switch {
-	case leads && cut != "":
+	case role.Leads() && cut != "":
 		return fmt.Sprintf("%s At about that time it still believed it was leader%s.", text, ofTerm)
-	case leads:
+	case role.Leads():
 		return fmt.Sprintf(" At about that time %s was leader%s.", node, ofTerm)
-	case known && role.Role != down:
+	case known && !role.Silent():
 		return fmt.Sprintf("%s At about that time %s was a %s%s%s.", text, node, role.Role, inTerm, x.nextLead(o))
 	}
 	return text
@@ -53,12 +54,9 @@ const slowestPoll = time.Second
 
 // nextLead names a later poll that shows the node as leader, if it may have led already.
 func (x observed) nextLead(o *history.Operation) string {
-	for i := range x.h.Roles {
-		e := &x.h.Roles[i]
-		if later := e.At() - o.CallTime; e.Node == o.Node && later > 0 && later <= slowestPoll {
-			if r, _ := x.role(o.Node, e.At()); r.Role == "leader" {
-				return ", but a poll " + checker.ShowGap(later, "later") + " showed it as leader"
-			}
+	for _, s := range x.seen {
+		if later := s.At - o.CallTime; s.Node == o.Node && s.Leads() && later > 0 && later <= slowestPoll {
+			return ", but a poll " + checker.ShowGap(later, "later") + " showed it as leader"
 		}
 	}
 	return ""
@@ -94,26 +92,14 @@ func (x observed) otherHolders(o *history.Operation) string {
 	return ", and " + checker.ShowList(others)
 }
 
-// down is the role of a node that did not answer the observer. It may still have answered a client
-// a moment later.
-const down = "down"
-
 // role returns the last role that a node reported before a time.
 func (x observed) role(node string, at time.Duration) (role history.Role, known bool) {
-	for i := range x.h.Roles {
-		e := &x.h.Roles[i]
-		if e.At() > at {
-			break
-		}
-		if e.Node != node {
-			continue
-		}
-		var r history.Role
-		if json.Unmarshal(e.Value, &r) == nil {
-			role, known = r, true
+	for _, s := range slices.Backward(x.seen) {
+		if s.Node == node && s.At <= at {
+			return s.Role, true
 		}
 	}
-	return role, known
+	return role, false
 }
 
 // cutOff returns what an active partition separated the node from: a service, "the majority", or

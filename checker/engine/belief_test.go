@@ -27,7 +27,7 @@ func randomPast(t *testing.T, r *rand.Rand) (h *history.History, truth []moment)
 		at, now := time.Duration(second)*time.Second, moment{make(map[string]history.Role), make(map[string]int)}
 		for _, node := range nodes {
 			if r.IntN(3) == 0 {
-				role := history.Role{Role: []string{"leader", "follower", "candidate", down}[r.IntN(4)], Term: r.Uint64N(3)}
+				role := history.Role{Role: []string{"leader", "follower", "candidate", "down"}[r.IntN(4)], Term: r.Uint64N(3)}
 				if r.IntN(3) == 0 {
 					role.Region.Holder, role.Region.Epoch = nodes[r.IntN(len(nodes))], 1+r.Uint64N(3)
 					role.Region.Holds = role.Region.Holder == node && r.IntN(4) > 0
@@ -44,7 +44,8 @@ func randomPast(t *testing.T, r *rand.Rand) (h *history.History, truth []moment)
 			works, groups := r.IntN(4) > 0, make([][]string, 3)
 			for _, node := range nodes {
 				side := r.IntN(len(groups))
-				if groups[side] = append(groups[side], node); works {
+				groups[side] = append(groups[side], node)
+				if works {
 					now.side[node] = side
 				}
 			}
@@ -107,7 +108,8 @@ func TestBelief_IsTrue(t *testing.T) {
 			node = nodes[r.IntN(len(nodes))]
 			text := belief(h, &history.Operation{Node: node, CallTime: time.Duration(second)*time.Second + time.Millisecond})
 			for rest := strings.TrimPrefix(text, " "+node); ; {
-				if rest = strings.TrimLeft(rest, " ,."); rest == "" {
+				rest = strings.TrimLeft(rest, " ,.")
+				if rest == "" {
 					break
 				}
 				i := slices.IndexFunc(forms, func(form *regexp.Regexp) bool { return form.MatchString(rest) })

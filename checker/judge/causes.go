@@ -2,7 +2,6 @@ package judge
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -162,23 +161,15 @@ func restarts(h *history.History, f *history.FaultLife) bool {
 // newLeaders returns the changes of leader between two times. Only polls show them, so their times
 // are not exact.
 func newLeaders(h *history.History, from, to time.Duration) (all []happening) {
-	last, heard := make(map[string]history.Role), make(map[string]history.Role) // heard skips silences
-	for _, e := range h.Roles {
-		var r history.Role
-		if json.Unmarshal(e.Value, &r) != nil || e.At() > to {
+	for _, l := range h.Sightings().Leaderships() {
+		if l.Initial || l.At < from || l.At > to {
 			continue
 		}
-		same := func(old history.Role) bool { return old.Role == r.Role && old.Term == r.Term }
-		if was, known := last[e.Node]; known && r.Role == "leader" && !same(was) && e.At() >= from {
-			did := "became leader"
-			if same(heard[e.Node]) { // it may never have stepped down
-				did = "answered as leader again"
-			}
-			all = append(all, happening{e.At(), fmt.Sprintf("%s %s at about %.1f s", e.Node, did, e.At().Seconds())})
+		did := "became leader"
+		if l.Again {
+			did = "answered as leader again"
 		}
-		if last[e.Node] = r; r.Role != "down" {
-			heard[e.Node] = r
-		}
+		all = append(all, happening{l.At, fmt.Sprintf("%s %s at about %.1f s", l.Node, did, l.At.Seconds())})
 	}
 	return all
 }

@@ -25,13 +25,13 @@ func disruption(k *timeline) (*checker.Anomaly, string) {
 	first := changes[0]
 	a := &checker.Anomaly{
 		Name: checker.Disruption, Ops: []int64{}, Focus: -1,
-		Faults: k.faultsIn(interval{first.before.from, first.after.from}),
+		Faults: k.faultsIn(interval{first.before.At, first.after.At}),
 		Message: fmt.Sprintf("Disruption: %s, although the scenario allows %s.", k.changeWords(changes),
 			times(limit, "change of leader", "changes of leader")),
 		Proof: "the nodes reported these leaders and terms, and the scenario states the limit.",
 	}
 	for _, c := range changes {
-		a.Events = append(a.Events, c.after.event)
+		a.Events = append(a.Events, c.after.Event)
 	}
 	return a, ""
 }
@@ -52,22 +52,22 @@ func (k *timeline) changeWords(all []change) string {
 			words = append(words, fmt.Sprintf("%d more changes followed", len(all)-i))
 			break
 		}
-		did := fmt.Sprintf("%s took over from %s", c.after.node, c.before.node)
-		if c.after.node == c.before.node {
-			did = c.after.node + " was elected again"
+		did := fmt.Sprintf("%s took over from %s", c.after.Node, c.before.Node)
+		if c.after.Node == c.before.Node {
+			did = c.after.Node + " was elected again"
 		}
-		words = append(words, fmt.Sprintf("%s at %s in term %d, after term %d", did, checker.ShowTime(c.after.from),
-			c.after.term, c.before.term))
+		words = append(words, fmt.Sprintf("%s at %s in term %d, after term %d", did, checker.ShowTime(c.after.At),
+			c.after.Term, c.before.Term))
 	}
 	return strings.Join(words, "; ") + k.couldHaveStayed(all[0])
 }
 
 // couldHaveStayed says that the old leader could have gone on, if it could.
 func (k *timeline) couldHaveStayed(c change) string {
-	if e := k.reach.at(c.after.from); len(e.cut)+len(e.down) == 0 {
-		return "; all nodes could talk to each other when " + c.after.node + " took over"
-	} else if e.hasMajority[c.before.node] {
-		return "; " + c.before.node + " reached a majority when " + c.after.node + " took over"
+	if e := k.reach.at(c.after.At); len(e.cut)+len(e.down) == 0 {
+		return "; all nodes could talk to each other when " + c.after.Node + " took over"
+	} else if e.hasMajority[c.before.Node] {
+		return "; " + c.before.Node + " reached a majority when " + c.after.Node + " took over"
 	}
 	return ""
 }
@@ -75,7 +75,7 @@ func (k *timeline) couldHaveStayed(c change) string {
 // noLeaderSeen says why limits on leaders and terms cannot be checked if the observer saw no
 // leader.
 func (k *timeline) noLeaderSeen(limit *int) string {
-	if limit != nil && len(k.leaderships) == 0 {
+	if limit != nil && len(k.elections) == 0 {
 		return "No leader with a term was seen, so limits on leaders and terms cannot be checked."
 	}
 	return ""

@@ -2,115 +2,78 @@ package liveness
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"time"
 
 	"schism/history"
 )
 
-// leader is the role that a leading node reports.
-const leader = "leader"
-
-// sighting is the role that one node reported, from a time on.
-type sighting struct {
-	history.Role
-	at    time.Duration
-	node  string
-	index int64 // of the event
-}
-
-func sightings(h *history.History) []sighting {
-	var all []sighting
-	for _, e := range h.Roles {
-		s := sighting{at: e.At(), node: e.Node, index: e.Index}
-		if json.Unmarshal(e.Value, &s.Role) == nil {
+// elections returns the first sighting of the leader of each term, in the order of the terms.
+//
+// Limits count these, and not history.Leadership, which has only what a leader says of itself.
+// Followers report their leader too, so this finds a node that led only between two polls. A leader
+// that answers again after a silence has won no election. Leaders without a term are left out,
+// because their order is unknown.
+func elections(seen history.Sightings) history.Sightings {
+	var all history.Sightings
+	known := make(map[uint64]bool)
+	for _, s := range seen {
+		if !s.Leads() {
+			s.Node = s.Leader
+		}
+		if s.Node != "" && s.Term > 0 && !known[s.Term] {
+			known[s.Term] = true
 			all = append(all, s)
 		}
 	}
+	slices.SortStableFunc(all, func(a, b history.Sighting) int { return cmp.Compare(a.Term, b.Term) })
 	return all
 }
 
-// leadership is the leader of one term, from the time when the first node reported it.
-type leadership struct {
-	term  uint64
-	node  string
-	from  time.Duration
-	event int64
-}
-
-// leaderships returns all that were seen, in the order of their terms. Followers report their
-// leader too. So a node that led only between two looks at it is still seen if another node
-// followed it. Leaders without a term are left out, because their order is unknown.
-func leaderships(seen []sighting) []leadership {
-	var all []leadership
-	known := make(map[uint64]bool)
-	for _, s := range seen {
-		node := s.Leader
-		if s.Role.Role == leader {
-			node = s.node
-		}
-		if node != "" && s.Term > 0 && !known[s.Term] {
-			known[s.Term] = true
-			all = append(all, leadership{s.Term, node, s.at, s.index})
-		}
-	}
-	slices.SortStableFunc(all, func(a, b leadership) int { return cmp.Compare(a.term, b.term) })
-	return all
-}
-
-// change is one leadership after another.
-type change struct{ before, after leadership }
+// change is one election after another.
+type change struct{ before, after history.Sighting }
 
 func (k *timeline) changes() []change {
 	var all []change
-	for i := 1; i < len(k.leaderships); i++ {
-		all = append(all, change{k.leaderships[i-1], k.leaderships[i]})
+	for i := 1; i < len(k.elections); i++ {
+		all = append(all, change{k.elections[i-1], k.elections[i]})
 	}
 	return all
 }
 
-// peak is the highest term that a node was seen in.
-type peak struct {
-	node  string
-	term  uint64
-	at    time.Duration
-	event int64
-}
-
-// highest is the highest term of the whole run, when it was first seen.
-func (k *timeline) highest() (p peak, ok bool) {
+// highest returns the first sighting of the highest term of the whole run.
+func (k *timeline) highest() (peak history.Sighting) {
 	for _, s := range k.seen {
-		if s.Term > p.term {
-			p, ok = peak{s.node, s.Term, s.at, s.index}, true
+		if s.Term > peak.Term {
+			peak = s
 		}
 	}
-	return p, ok
+	return peak
 }
 
-// growth is how far a peak is above the first leader's term.
-func (k *timeline) growth(p peak) int {
-	if len(k.leaderships) == 0 || p.term < k.leaderships[0].term {
+// growth is how far the term of a sighting is above that of the first leader.
+func (k *timeline) growth(s history.Sighting) int {
+	if len(k.elections) == 0 || s.Term < k.elections[0].Term {
 		return 0
 	}
-	return int(p.term - k.leaderships[0].term)
+	return int(s.Term - k.elections[0].Term)
 }
 
 // leaderless returns the times after the first leader in which some nodes reached a majority, and
 // none of them reported that it led. The observer asks every 50 ms, so shorter times may be missed.
 func (k *timeline) leaderless() []interval {
-	if len(k.leaderships) == 0 {
+	if len(k.elections) == 0 {
 		return nil
 	}
 	var out []interval
-	roles := make(map[string]string)
+	leads := make(map[string]bool) // by node
 	next := 0
 	for _, t := range k.moments() {
-		for ; next < len(k.seen) && k.seen[next].at <= t.from; next++ {
-			roles[k.seen[next].node] = k.seen[next].Role.Role
+		for ; next < len(k.seen) && k.seen[next].At <= t.from; next++ {
+			leads[k.seen[next].Node] = k.seen[next].Leads()
 		}
 		e := k.reach.at(t.from)
-		if t.from < k.leaderships[0].from || !e.anyMajority() || hasLeader(e, roles) {
+		if t.from < k.elections[0].At || !e.anyMajority() || hasLeader(e, leads) {
 			continue
 		}
 		if n := len(out); n > 0 && out[n-1].to == t.from {
@@ -122,9 +85,9 @@ func (k *timeline) leaderless() []interval {
 	return out
 }
 
-func hasLeader(e epoch, roles map[string]string) bool {
-	for node, role := range roles {
-		if role == leader && e.hasMajority[node] {
+func hasLeader(e epoch, leads map[string]bool) bool {
+	for node := range leads {
+		if leads[node] && e.hasMajority[node] {
 			return true
 		}
 	}
@@ -138,7 +101,7 @@ func (k *timeline) moments() []interval {
 		edges = append(edges, e.from, e.to)
 	}
 	for _, s := range k.seen {
-		edges = append(edges, s.at)
+		edges = append(edges, s.At)
 	}
 	slices.Sort(edges)
 	edges = slices.Compact(edges)

@@ -94,23 +94,23 @@ func findings() []func(*timeline) (found *checker.Anomaly, doubt string) {
 
 // timeline is what happened to the cluster, in the order of time.
 type timeline struct {
-	h           *history.History
-	limits      Limits
-	reach       reach
-	seen        []sighting
-	leaderships []leadership
-	stalls      []stall
-	gap         gap        // the longest gap at nodes with a majority
-	byF         []kindGap  // the same for each kind of operation
-	noLeader    []interval // the times without a leader
+	h         *history.History
+	limits    Limits
+	reach     reach
+	seen      history.Sightings
+	elections history.Sightings
+	stalls    []stall
+	gap       gap        // the longest gap at nodes with a majority
+	byF       []kindGap  // the same for each kind of operation
+	noLeader  []interval // the times without a leader
 
 	slowest time.Duration // of all operations
 }
 
 func newCourse(h *history.History, l Limits) *timeline {
 	k := &timeline{h: h, limits: l, reach: newReach(h)}
-	k.seen = sightings(h)
-	k.leaderships = leaderships(k.seen)
+	k.seen = h.Sightings()
+	k.elections = elections(k.seen)
 	k.stalls = k.stallsOf(h)
 	k.gap, k.slowest = k.longestGap(k.majority("", ""), ""), slowest(h)
 	for _, f := range kindsOf(h) {
@@ -122,7 +122,7 @@ func newCourse(h *history.History, l Limits) *timeline {
 
 // figures are reported for every run, whatever its limits.
 func (k *timeline) figures() map[string]float64 {
-	highest, _ := k.highest()
+	highest := k.highest()
 	f := map[string]float64{
 		"longest_without_ok_s": k.gap.length().Seconds(),
 		"leader_changes":       float64(len(k.changes())),
@@ -134,8 +134,8 @@ func (k *timeline) figures() map[string]float64 {
 	for _, of := range k.byF {
 		f["longest_without_"+of.f+"_s"] = of.gap.length().Seconds()
 	}
-	if len(k.leaderships) > 0 {
-		f["first_term"], f["highest_term"] = float64(k.leaderships[0].term), float64(highest.term)
+	if len(k.elections) > 0 {
+		f["first_term"], f["highest_term"] = float64(k.elections[0].Term), float64(highest.Term)
 	}
 	return f
 }
@@ -149,12 +149,12 @@ func (k *timeline) summary() string {
 	} else {
 		parts = append(parts, "Clients never waited for a success at nodes with a majority")
 	}
-	if len(k.leaderships) == 0 {
+	if len(k.elections) == 0 {
 		return parts[0] + "; no leader of a term was seen."
 	}
-	highest, _ := k.highest()
+	highest := k.highest()
 	parts = append(parts, fmt.Sprintf("%s, the term rose from %d to %d", times(len(k.changes()), "change of leader",
-		"changes of leader"), k.leaderships[0].term, highest.term))
+		"changes of leader"), k.elections[0].Term, highest.Term))
 	if t := total(k.noLeader); t > 0 {
 		parts = append(parts, checker.ShowSpan(t)+" without a leader in all")
 	}

@@ -110,7 +110,7 @@ func (k *timeline) period(what string, s side, w interval) checker.Period {
 		p.FirstOK = (t - w.from).Seconds()
 	}
 	for _, c := range k.changes() {
-		if c.after.from >= w.from && c.after.from < w.to {
+		if c.after.At >= w.from && c.after.At < w.to {
 			p.LeaderChanges++
 		}
 	}

@@ -66,9 +66,9 @@ func (k *timeline) stoodStill(i interval) string {
 // lost only its link to the old leader is no explanation: the others elect it only if they heard
 // nothing either, or because of a bug.
 func (k *timeline) explained(c change) bool {
-	w := interval{c.after.from - k.aftermath(), c.after.from}
+	w := interval{c.after.At - k.aftermath(), c.after.At}
 	for _, e := range k.reach.in(w) {
-		if !e.hasMajority[c.before.node] {
+		if !e.hasMajority[c.before.Node] {
 			return true
 		}
 	}
@@ -79,9 +79,9 @@ func (k *timeline) explained(c change) bool {
 // before the change, and no stall may have brought it there. With PreVote and CheckQuorum, a node
 // gets there only if others heard nothing either.
 func (k *timeline) outgrown(c change) bool {
-	for _, e := range k.reach.in(interval{c.before.from, c.after.from}) {
+	for _, e := range k.reach.in(interval{c.before.At, c.after.At}) {
 		for _, s := range k.seen {
-			if s.at < c.after.from && s.Term > c.before.term && e.apart(s.node, c.before.node) && !k.stalledBefore(s.at) {
+			if s.At < c.after.At && s.Term > c.before.Term && e.apart(s.Node, c.before.Node) && !k.stalledBefore(s.At) {
 				return true
 			}
 		}
@@ -93,7 +93,7 @@ func (k *timeline) outgrown(c change) bool {
 func (k *timeline) doubtful() int {
 	n := 0
 	for _, c := range k.changes() {
-		if !k.explained(c) && k.stalledBefore(c.after.from) {
+		if !k.explained(c) && k.stalledBefore(c.after.At) {
 			n++
 		}
 	}

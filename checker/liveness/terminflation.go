@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"schism/checker"
+	"schism/history"
 )
 
 // termInflation finds a term that rose further than allowed. An election that a stall of the
@@ -13,9 +14,9 @@ func termInflation(k *timeline) (*checker.Anomaly, string) {
 		return nil, ""
 	}
 	limit := *k.limits.TermGrowth
-	p, _ := k.highest()
+	p := k.highest()
 	growth, where := k.growth(p), ""
-	if alone, ok := k.highestAlone(); ok && k.growth(alone) > limit {
+	if alone := k.highestAlone(); alone.Term > 0 && k.growth(alone) > limit {
 		p, growth, where = alone, k.growth(alone), ", while it reached no majority"
 	}
 	switch {
@@ -27,21 +28,21 @@ func termInflation(k *timeline) (*checker.Anomaly, string) {
 			growth, limit, checker.ShowSpan(k.limits.Stall))
 	}
 	return &checker.Anomaly{
-		Name: checker.TermInflation, Ops: []int64{}, Focus: -1, Events: []int64{k.leaderships[0].event, p.event},
-		Faults: k.faultsIn(interval{p.at, p.at}),
+		Name: checker.TermInflation, Ops: []int64{}, Focus: -1, Events: []int64{k.elections[0].Event, p.Event},
+		Faults: k.faultsIn(interval{p.At, p.At}),
 		Message: fmt.Sprintf("Term inflation: %s was in term %d at %s%s, %d above the first leader's term %d, although "+
 			"the scenario allows %d.",
-			p.node, p.term, checker.ShowTime(p.at), where, growth, k.leaderships[0].term, limit),
+			p.Node, p.Term, checker.ShowTime(p.At), where, growth, k.elections[0].Term, limit),
 		Proof: "the nodes reported these terms, and the scenario states the limit.",
 	}, ""
 }
 
-// highestAlone is the highest term of a node at a time when it reached no majority.
-func (k *timeline) highestAlone() (p peak, ok bool) {
+// highestAlone returns the first sighting of the highest term of a node that reached no majority.
+func (k *timeline) highestAlone() (peak history.Sighting) {
 	for _, s := range k.seen {
-		if s.Term > p.term && !k.reach.at(s.at).hasMajority[s.node] {
-			p, ok = peak{s.node, s.Term, s.at, s.index}, true
+		if s.Term > peak.Term && !k.reach.at(s.At).hasMajority[s.Node] {
+			peak = s
 		}
 	}
-	return p, ok
+	return peak
 }

@@ -2,11 +2,9 @@ package nodes
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"schism/checker"
 	"schism/history"
@@ -26,25 +24,27 @@ func (OneLeader) Name() string { return "one-leader" }
 
 // Check is unknown if no node was ever seen as leader.
 func (c OneLeader) Check(_ context.Context, h *history.History) checker.Check {
-	claims := claimsOf(h)
 	check := checker.Check{Name: c.Name(), Verdict: checker.Valid}
-	terms := make(map[uint64][]claim)
-	for _, cl := range claims {
-		terms[cl.term] = append(terms[cl.term], cl)
+	terms := make(map[uint64][]history.Leadership)
+	for _, l := range h.Sightings().Leaderships() {
+		if l.Term > 0 { // without terms, two leaders may follow each other
+			terms[l.Term] = append(terms[l.Term], l)
+		}
 	}
 	twice := 0
 	for _, term := range slices.Sorted(maps.Keys(terms)) {
-		a, found := splitBrain(h, terms[term])
+		claims := terms[term]
+		a, found := splitBrain(h, claims)
 		if found {
 			check.Anomalies = append(check.Anomalies, a)
 		}
-		if len(nodesThatClaim(terms[term])) > 1 {
+		if slices.ContainsFunc(claims, func(l history.Leadership) bool { return l.Node != claims[0].Node }) {
 			twice++
 		}
 	}
 	check.Figures = map[string]float64{"terms": float64(len(terms)), "terms_with_two_leaders": float64(twice)}
 	switch {
-	case len(claims) == 0:
+	case len(terms) == 0:
 		check.Verdict, check.Message = checker.Unknown, "No node was ever seen as leader."
 	case len(check.Anomalies) > 0:
 		check.Verdict, check.Message = checker.Invalid, "Two nodes acknowledged writes as leaders of the same term."
@@ -57,51 +57,11 @@ func (c OneLeader) Check(_ context.Context, h *history.History) checker.Check {
 	return check
 }
 
-// claim is a time during which a node reported that it led a term, at least at its start and at its
-// end.
-type claim struct {
-	node        string
-	term        uint64
-	from, to    time.Duration
-	first, last int64 // the events
-}
-
-func claimsOf(h *history.History) []claim {
-	var all []claim
-	open := make(map[string]int) // node → its latest claim
-	for _, e := range h.Roles {
-		var r history.Role
-		if json.Unmarshal(e.Value, &r) != nil {
-			continue
-		}
-		i, leads := open[e.Node]
-		switch {
-		case r.Role != "leader" || r.Term == 0: // without terms, two leaders may follow each other
-			delete(open, e.Node)
-		case leads && all[i].term == r.Term:
-			all[i].to, all[i].last = e.At(), e.Index
-		default:
-			open[e.Node] = len(all)
-			all = append(all, claim{e.Node, r.Term, e.At(), e.At(), e.Index, e.Index})
-		}
-	}
-	return all
-}
-
-func nodesThatClaim(claims []claim) []string {
-	var nodes []string
-	for _, c := range claims {
-		nodes = append(nodes, c.node)
-	}
-	slices.Sort(nodes)
-	return slices.Compact(nodes)
-}
-
 // splitBrain returns the first acknowledged write of each of two leaders of the same term.
-func splitBrain(h *history.History, claims []claim) (checker.Anomaly, bool) {
+func splitBrain(h *history.History, claims []history.Leadership) (checker.Anomaly, bool) {
 	var proof []acknowledged
 	for _, c := range claims {
-		if slices.ContainsFunc(proof, func(a acknowledged) bool { return a.by.node == c.node }) {
+		if slices.ContainsFunc(proof, func(a acknowledged) bool { return a.by.Node == c.Node }) {
 			continue
 		}
 		if w, ok := acknowledgedBy(h, c); ok {
@@ -116,29 +76,29 @@ func splitBrain(h *history.History, claims []claim) (checker.Anomaly, bool) {
 	return checker.Anomaly{
 		Name: checker.SplitBrain, Key: b.write.Key, Ops: []int64{a.write.Call, b.write.Call}, Focus: b.write.Call,
 		Faults: checker.FaultsAt(h, b.write),
-		Events: []int64{a.by.first, a.by.last, b.by.first, b.by.last},
+		Events: []int64{a.by.Event, a.by.Last.Event, b.by.Event, b.by.Last.Event},
 		Message: fmt.Sprintf("Split brain: %s acknowledged %s at %s as leader of term %d, although %s acknowledged %s at "+
 			"%s as leader of the same term.",
-			b.by.node, checker.ShowWrite(b.write), checker.ShowTime(b.write.ReturnTime), b.by.term, a.by.node,
+			b.by.Node, checker.ShowWrite(b.write), checker.ShowTime(b.write.ReturnTime), b.by.Term, a.by.Node,
 			checker.ShowWrite(a.write),
 			checker.ShowTime(a.write.ReturnTime)),
 		Proof: fmt.Sprintf("each of the two reported before its write was called, and after it was answered, that it led "+
-			"term %d; a term has at most one leader.", a.by.term),
+			"term %d; a term has at most one leader.", a.by.Term),
 	}, true
 }
 
 type acknowledged struct {
-	by    claim
+	by    history.Leadership
 	write *history.Operation
 }
 
 // acknowledgedBy returns the first write that the node of a claim acknowledged. Its call and its
 // return must be within the claim.
-func acknowledgedBy(h *history.History, c claim) (acknowledged, bool) {
+func acknowledgedBy(h *history.History, c history.Leadership) (acknowledged, bool) {
 	for i := range h.Operations {
 		o := &h.Operations[i]
-		if o.Node == c.node && o.Outcome == history.OK && history.Changes(o.F, o.Input) && o.Call > c.first &&
-			o.Return >= 0 && o.Return < c.last {
+		if o.Node == c.Node && o.Outcome == history.OK && history.Changes(o.F, o.Input) && o.Call > c.Event &&
+			o.Return >= 0 && o.Return < c.Last.Event {
 			return acknowledged{c, o}, true
 		}
 	}

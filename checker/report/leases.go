@@ -1,10 +1,7 @@
 package report
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	"schism/history"
@@ -21,24 +18,19 @@ type regionLease struct {
 func regionLeases(h *history.History) []regionLease {
 	var all []regionLease
 	newest := make(map[string]int) // by node: index of its newest lease
-	for _, e := range h.Roles {
-		var r history.Role
-		if json.Unmarshal(e.Value, &r) != nil {
-			continue
-		}
-		i, known := newest[e.Node]
+	for _, s := range h.Sightings() {
+		i, known := newest[s.Node]
 		if known && all[i].to == h.End {
-			if r.Region.Holds && r.Region.Epoch == all[i].epoch {
+			if s.Region.Holds && s.Region.Epoch == all[i].epoch {
 				continue
 			}
-			all[i].to = e.At()
+			all[i].to = s.At
 		}
-		if r.Region.Holds {
-			newest[e.Node] = len(all)
-			all = append(all, regionLease{node: e.Node, from: e.At(), to: h.End, epoch: r.Region.Epoch})
+		if s.Region.Holds {
+			newest[s.Node] = len(all)
+			all = append(all, regionLease{node: s.Node, from: s.At, to: h.End, epoch: s.Region.Epoch})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b regionLease) int { return cmp.Compare(a.from, b.from) })
 	return all
 }
 

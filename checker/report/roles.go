@@ -1,7 +1,7 @@
 package report
 
 import (
-	"encoding/json"
+	"cmp"
 	"slices"
 	"time"
 
@@ -26,12 +26,8 @@ type strip struct {
 // Without the faults, a killed node would be down only from the next poll on.
 func strips(h *history.History, n network) []strip {
 	said := make(map[string][]stretch)
-	for _, e := range h.Roles {
-		var r history.Role
-		if json.Unmarshal(e.Value, &r) != nil {
-			continue
-		}
-		said[e.Node] = append(said[e.Node], stretch{from: e.At(), role: r.Role, term: r.Term})
+	for _, s := range h.Sightings() {
+		said[s.Node] = append(said[s.Node], stretch{from: s.At, role: s.Role.Role, term: s.Term})
 	}
 	edges := n.edges()
 	all := make([]strip, 0, len(n.nodes))
@@ -130,35 +126,21 @@ func roleOf(all []strip, node string, t time.Duration) stretch {
 	return stretch{}
 }
 
-// leadership is the time of one node as leader of one term.
-type leadership struct {
-	node  string
-	again bool // it led before it fell silent, and may never have stepped down
-	stretch
-}
-
-// leaderships returns all of them in order.
-func leaderships(all []strip) []leadership {
-	var out []leadership
+// leaderships returns those that the strips show. Unlike the polls alone, the strips interrupt a
+// leadership for each fault that stopped its node, however short.
+func leaderships(all []strip) []history.Leadership {
+	var seen history.Sightings
 	for _, s := range all {
-		var heard stretch // the last role that the node reported
 		for i, x := range s.stretches {
-			again := heard.role == roleLeader && heard.term == x.term
-			if x.role != roleDown && x.role != rolePaused {
-				heard = x
-			}
-			if x.role != roleLeader {
-				continue
-			}
-			if i > 0 && s.stretches[i-1].role == roleLeader && s.stretches[i-1].term == x.term {
-				continue // the same term, with or without a majority
-			}
 			if i == 1 && s.stretches[0].role == "" && x.from < time.Second { // the first poll shows no change
 				x.from = 0
 			}
-			out = append(out, leadership{s.node, again, x})
+			if x.role == rolePaused {
+				x.role = roleDown
+			}
+			seen = append(seen, history.Sighting{Role: history.Role{Role: x.role, Term: x.term}, Node: s.node, At: x.from})
 		}
 	}
-	slices.SortStableFunc(out, func(a, b leadership) int { return int(a.from - b.from) })
-	return out
+	slices.SortStableFunc(seen, func(a, b history.Sighting) int { return cmp.Compare(a.At, b.At) })
+	return seen.Leaderships()
 }

@@ -265,25 +265,26 @@ func healed(f history.FaultLife) []fragment {
 func (c timeline) leaderSteps(s story) []step {
 	var all []step
 	for _, r := range c.leaderships {
-		if r.from == 0 || !s.window.contains(r.from) {
+		if r.At == 0 || !s.window.contains(r.At) {
 			continue
 		}
-		t := []fragment{{name(r.node) + " leads" + ofTerm("", r.term) + ".", "strong"}}
-		if r.again {
-			t[0].Text = name(r.node) + " answers as leader" + ofTerm(" of", r.term) + " again."
+		t := []fragment{{name(r.Node) + " leads" + ofTerm("", r.Term) + ".", "strong"}}
+		if r.Again {
+			t[0].Text = name(r.Node) + " answers as leader" + ofTerm(" of", r.Term) + " again."
 		}
+		alone := roleOf(c.strips, r.Node, r.At).alone
 		for _, other := range c.strips {
-			o := other.at(r.from)
-			if other.node == r.node || o.role != roleLeader {
+			o := other.at(r.At)
+			if other.node == r.Node || o.role != roleLeader {
 				continue
 			}
 			claim := " also claims to lead"
-			if o.term < r.term || o.term+r.term == 0 && o.alone && !r.alone { // it is known to be outdated
+			if o.term < r.Term || o.term+r.Term == 0 && o.alone && !alone { // it is known to be outdated
 				claim = " still believes it leads"
 			}
 			t = append(t, fragment{" " + name(other.node) + claim + ofTerm("", o.term) + ".", ""})
 		}
-		all = append(all, step{at: r.from, text: t, rank: 2, about: true})
+		all = append(all, step{at: r.At, text: t, rank: 2, about: true})
 	}
 	return all
 }

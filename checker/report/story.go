@@ -38,7 +38,7 @@ type timeline struct {
 	h           *history.History
 	net         network
 	strips      []strip
-	leaderships []leadership
+	leaderships []history.Leadership
 	// regionLeases are empty in a system without regions.
 	regionLeases []regionLease
 }
@@ -56,7 +56,8 @@ const windowPad = 0.08
 // storyOf makes the story of an anomaly. ok is false if the history has none of its operations.
 func (c timeline) storyOf(a checker.Anomaly) (s story, ok bool) {
 	s = story{anomaly: a, all: proof(c.h, a)}
-	if s.ops = selectOperations(s.all); len(s.ops) == 0 {
+	s.ops = selectOperations(s.all)
+	if len(s.ops) == 0 {
 		return s, false
 	}
 	s.causes = judge.Causes(c.h, a)
@@ -110,8 +111,8 @@ func (c timeline) core(ops []proofOp, causes []*history.FaultLife) interval {
 		w.from = min(w.from, f.Start)
 	}
 	for _, r := range slices.Backward(c.leaderships) {
-		if r.from > 0 && r.from <= focus.CallTime {
-			w.from = min(w.from, r.from)
+		if r.At > 0 && r.At <= focus.CallTime {
+			w.from = min(w.from, r.At)
 			break
 		}
 	}

@@ -189,16 +189,13 @@ func (f filter) faults(h *history.History) []line {
 // roles shows which nodes led, and which did not answer.
 func (f filter) roles(h *history.History) []line {
 	var lines []line
-	for _, e := range h.Roles {
-		var r history.Role
-		if json.Unmarshal(e.Value, &r) != nil || !f.span(e.At(), e.At()) {
-			continue
-		}
-		switch r.Role {
-		case "leader":
-			lines = append(lines, line{e.At(), []string{fmt.Sprintf("%s leads in term %d", e.Node, r.Term)}})
-		case "down":
-			lines = append(lines, line{e.At(), []string{e.Node + " does not answer"}})
+	for _, s := range h.Sightings() {
+		switch {
+		case !f.span(s.At, s.At):
+		case s.Leads():
+			lines = append(lines, line{s.At, []string{fmt.Sprintf("%s leads in term %d", s.Node, s.Term)}})
+		case s.Silent():
+			lines = append(lines, line{s.At, []string{s.Node + " does not answer"}})
 		}
 	}
 	return lines
