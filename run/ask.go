@@ -15,28 +15,28 @@ import (
 
 // asker lets the nemesis send operations, as a client does.
 type asker struct {
-	r *run
+	pool *clientPool
 	// sessions are opened before the first fault, as if the clients had been there for long. So an
 	// operation can be sent even while a fault keeps the cluster from committing.
 	sessions chan uint64
 }
 
 // newAsker opens the sessions that the operations of the schedule need.
-func (r *run) newAsker(ctx context.Context) (*asker, error) {
+func (p *clientPool) newAsker(ctx context.Context) (*asker, error) {
 	needed := 0
-	for _, a := range r.s.Asks() {
-		if mode := r.retryMode(a.Retry); a.F != history.Read && mode != "" && mode != workload.RetryNone {
+	for _, a := range p.s.Asks() {
+		if mode := p.retryMode(a.Retry); a.F != history.Read && mode != "" && mode != workload.RetryNone {
 			needed++
 		}
 	}
 	if needed > 0 {
-		needed = r.s.Nemesis.Asks(r.s.Workload.Duration) // in all repetitions of the schedule
+		needed = p.s.Nemesis.Asks(p.s.Workload.Duration) // in all repetitions of the schedule
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.bounds.ready)
+	ctx, cancel := context.WithTimeout(ctx, p.bounds.ready)
 	defer cancel()
-	a := &asker{r: r, sessions: make(chan uint64, needed)}
+	a := &asker{pool: p, sessions: make(chan uint64, needed)}
 	for range needed {
-		session, err := workload.OpenSession(ctx, r.dial, r.serving())
+		session, err := workload.OpenSession(ctx, p.dial, p.serving())
 		if err != nil {
 			return nil, err
 		}
@@ -45,22 +45,22 @@ func (r *run) newAsker(ctx context.Context) (*asker, error) {
 	return a, nil
 }
 
-func (r *run) retryMode(retry string) workload.Retry {
-	return cmp.Or(workload.Retry(retry), r.s.Workload.Retry)
+func (p *clientPool) retryMode(retry string) workload.Retry {
+	return cmp.Or(workload.Retry(retry), p.s.Workload.Retry)
 }
 
 // Ask sends the operation to the system and records it. After an answer that leaves the outcome
 // open, the next repetition has a new connection, as in the workload.
 func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
-	w := a.r.s.Workload
-	mode, timeout := a.r.retryMode(q.Retry), cmp.Or(q.Timeout, w.Timeout)
+	w := a.pool.s.Workload
+	mode, timeout := a.pool.retryMode(q.Retry), cmp.Or(q.Timeout, w.Timeout)
 	var session uint64
 	if q.F != history.Read && mode != "" && mode != workload.RetryNone {
 		session = <-a.sessions // newAsker has opened one for each operation
 	}
 	connect := func() workload.Client {
-		nodes := a.r.serving()
-		client := workload.Reconnect(session, mode, a.r.dial, nodes, slices.Index(nodes, q.Node),
+		nodes := a.pool.serving()
+		client := workload.Reconnect(session, mode, a.pool.dial, nodes, slices.Index(nodes, q.Node),
 			workload.Limits{Operation: timeout, Attempt: min(w.Attempt, timeout)})
 		workload.Prepare(context.Background(), client)
 		return client
@@ -68,8 +68,8 @@ func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
 	client := connect()
 	defer func() { client.Close() }()
 	op := workload.Op{
-		F: q.F, Key: q.Key, Model: a.r.kind().Model, Value: q.Value, Name: q.Name,
-		Size: a.r.size, Mixed: w.LargestValue > 0,
+		F: q.F, Key: q.Key, Model: a.pool.kind().Model, Value: q.Value, Name: q.Name,
+		Size: a.pool.size, Mixed: w.LargestValue > 0,
 	}
 	if q.EveryKey {
 		last, err := a.readAll(client, q, op, timeout)
@@ -77,7 +77,7 @@ func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
 		return err
 	}
 	for {
-		answer, err := workload.Do(clientRecorder{a.r}, client, q.Process, q.Node, op, timeout)
+		answer, err := workload.Do(clientRecorder{a.pool}, client, q.Process, q.Node, op, timeout)
 		if err != nil {
 			return fmt.Errorf("ask %s of %s at %s: %w", q.F, q.Key, q.Node, err)
 		}
@@ -98,14 +98,14 @@ func (a *asker) readAll(
 ) (last workload.Answer, err error) {
 	const pause = 50 * time.Millisecond
 	last = workload.Answer{Kind: history.Fail, Error: "clients have used no key"}
-	for _, op.Key = range a.r.tally.used() {
+	for _, op.Key = range a.pool.tally.used() {
 		for limit := time.Now().Add(timeout); ; time.Sleep(pause) {
 			workload.Prepare(context.Background(), client)
-			last, err = workload.Do(clientRecorder{a.r}, client, q.Process, q.Node, op, max(time.Until(limit), pause))
+			last, err = workload.Do(clientRecorder{a.pool}, client, q.Process, q.Node, op, max(time.Until(limit), pause))
 			if err != nil || last.Kind == history.OK {
 				break
 			}
-			if last.Kind == history.Info || time.Until(limit) < pause || a.r.halted.Load() {
+			if last.Kind == history.Info || time.Until(limit) < pause || a.pool.journal.halted.Load() {
 				return last, nil
 			}
 		}
@@ -117,12 +117,12 @@ func (a *asker) readAll(
 }
 
 // canAsk returns an error if the system does not support the operations of the schedule.
-func (r *run) canAsk() error {
-	for _, a := range r.s.Asks() {
-		if r.retryMode(a.Retry) != workload.RetrySame {
+func (p *clientPool) canAsk() error {
+	for _, a := range p.s.Asks() {
+		if p.retryMode(a.Retry) != workload.RetrySame {
 			continue
 		}
-		client := r.dial(r.serving()[0])
+		client := p.dial(p.serving()[0])
 		_, knows := client.(workload.Sessions)
 		client.Close()
 		if !knows {

@@ -48,7 +48,7 @@ func TestAsk_Model(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := asker{r: &run{s: s, tally: newTally(rec, new(health.Service)), session: session}}
+		a := asker{pool: &clientPool{base: &base{s: s}, tally: newTally(rec, new(health.Service)), session: session}}
 		q := nemesis.Question{F: history.Read, Key: "x", Node: "n1", Timeout: time.Second}
 		times := 0
 		if err := a.Ask(q, func(nemesis.Reply) bool { times++; return times < 3 }); err != nil {

@@ -16,7 +16,9 @@ func TestBrokeOff(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	new(run).recordFailure(rec, errors.New("the disk is on fire"))
+	var j journal
+	j.recorder.Store(rec)
+	j.recordFailure(errors.New("the disk is on fire"))
 	if err := rec.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -43,8 +43,9 @@ type settling interface {
 	Complete(*history.History) func(key string, answer history.Value) bool
 }
 
-// complete returns final.Reader.Complete. It asks the checks themselves, so that a run waits for
-// exactly what they will miss. The wait takes minutes, so a run that has its anomaly leaves it out.
+// complete returns the test for final.Reader.Complete: does a read have all acknowledged writes? It
+// asks the checks, so that the run waits for exactly the writes that they would report as lost. The
+// wait takes minutes, so complete returns nil for a run that has already found its anomaly.
 func (r *run) complete(ctx context.Context) func(key string, answer history.Value) bool {
 	var checks []settling
 	for _, c := range r.s.Plan().Checkers {
@@ -54,7 +55,7 @@ func (r *run) complete(ctx context.Context) func(key string, answer history.Valu
 			return nil // the check of the model allows no stale read
 		}
 	}
-	if len(checks) == 0 || r.kind().Drains || r.halted.Load() {
+	if len(checks) == 0 || r.kind().Drains || r.journal.halted.Load() {
 		return nil
 	}
 	tests := sync.OnceValue(func() (all []func(string, history.Value) bool) {
@@ -216,7 +217,7 @@ func LoadResult(dir history.RunDir) (*checker.Result, error) {
 func writeReport(dir history.RunDir, s *scenario.Scenario, h *history.History, r *checker.Result) error {
 	text, unread := scenario.ReadFile(dir.Scenario(), strictyaml.MaxBytes)
 	about, err := aboutScenario(s)
-	if err = errors.Join(err, unread); err != nil {
+	if err := errors.Join(err, unread); err != nil {
 		return err
 	}
 	about.YAML = string(text) // its paths may be relative
@@ -231,7 +232,8 @@ func writeReport(dir history.RunDir, s *scenario.Scenario, h *history.History, r
 	var pictureErr error
 	picture := drawProof(s, h, r)
 	if picture != nil {
-		if pictureErr = writeFile(dir.Proof(), picture); pictureErr != nil {
+		pictureErr = writeFile(dir.Proof(), picture)
+		if pictureErr != nil {
 			pictureErr = fmt.Errorf("write the proof's picture: %w", pictureErr)
 		} else {
 			in.Picture = filepath.Base(dir.Proof())

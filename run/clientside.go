@@ -1,31 +1,120 @@
 package run
 
 import (
+	"context"
+	"errors"
+	"sync/atomic"
+
+	"schism/clients"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/pending"
 	"schism/internal/secrets"
 	"schism/nemesis"
 	"schism/workload"
 )
 
-// serving are the nodes that serve clients.
-func (r *run) serving() []string { return r.s.Layout().Serving(r.s.Nodes()) }
+// clientPool has the clients of a run: those of the workload, and those for the schedule and the
+// final reads.
+type clientPool struct {
+	*base
+	journal *journal
+	session clients.Session
+	links   *nemesis.ClientLinks             // nil: no fault names the clients
+	unfit   atomic.Pointer[cluster.Incident] // what clients did wrong before the history begins
+
+	// connect sets these.
+	wrote     bool // clients have written, or are about to
+	size      int  // of the values in bytes, or of the largest ones; 0: no padding
+	generator workload.Generator
+	runner    *workload.Runner
+
+	tally *tally // nil until the history begins
+}
+
+// connect prepares the system for the clients, and connects them before the clock of the run
+// starts: some are slow to connect.
+func (p *clientPool) connect(ctx context.Context) error {
+	pending.Next(ctx, "a node to accept the set-up of the clients")
+	if err := p.removeTraces(ctx); err != nil { // a run that died may have left some
+		return err
+	}
+	if err := p.session.Setup(ctx, p.writers()); err != nil {
+		return err
+	}
+	p.wrote = true
+	if err := p.tryPadding(ctx); err != nil {
+		return err
+	}
+	p.runner = p.newRunner()
+	pending.Next(ctx, "the clients to start and connect")
+	p.runner.Open(ctx)
+	if i := p.unfit.Load(); i != nil {
+		return errors.New(i.What)
+	}
+	return nil
+}
+
+func (p *clientPool) newRunner() *workload.Runner {
+	w := p.s.Workload
+	options := w.Options()
+	options.Round = p.o.Round
+	p.generator = p.kind().New(options)
+	runner := &workload.Runner{
+		Nodes: p.serving(), Readers: p.s.Readers(), Writers: p.s.Writers(),
+		Clients: w.Clients, Loop: w.Loop, Rate: w.Rate, Retry: w.Retry, Once: w.Once,
+		Timeout: w.Timeout, Attempt: w.Attempt,
+		Seed:         p.s.Seed,
+		Generator:    p.generator,
+		Model:        p.kind().Model,
+		Size:         p.size,
+		Mixed:        w.LargestValue > 0,
+		Dial:         p.dial,
+		Closed:       p.roster.Closed,
+		FirstProcess: p.s.FirstProcess(),
+	}
+	if w.Watchers {
+		runner.Watch = p.kind().Look
+	}
+	return runner
+}
+
+// writers returns the members to which clients write.
+func (p *clientPool) writers() (nodes []cluster.Node) {
+	for _, name := range p.s.Writers() {
+		if p.roster.Members().Has(name) {
+			nodes = append(nodes, p.forClients(name, nil))
+		}
+	}
+	return nodes
+}
+
+// clientIncident records an incident of a client. Before the history begins, it makes connect fail.
+func (p *clientPool) clientIncident(i cluster.Incident) {
+	if p.journal.recorder.Load() == nil {
+		p.unfit.Store(&i)
+		return
+	}
+	p.journal.incident(i)
+}
 
 // forClients returns a node as drivers and client programs see it. With links, they reach it
 // through a proxy.
-func (r *run) forClients(name string, links *nemesis.ClientLinks) cluster.Node {
-	if links == nil && len(r.s.Layout().ClientsAt) == 0 {
-		return r.node(name)
+func (p *clientPool) forClients(name string, links *nemesis.ClientLinks) cluster.Node {
+	if links == nil && len(p.s.Layout().ClientsAt) == 0 {
+		return p.node(name)
 	}
-	return cluster.Node{Name: name, Cluster: clientSide{r.cluster, r.serving(), links}}
+	return cluster.Node{Name: name, Cluster: clientSide{p.cluster, p.serving(), links}}
 }
 
 // dial makes a client of the workload or the schedule.
-func (r *run) dial(node string) workload.Client { return r.session.Dial(r.forClients(node, r.links)) }
+func (p *clientPool) dial(node string) workload.Client {
+	return p.session.Dial(p.forClients(node, p.links))
+}
 
 // dialDirectly makes a client whose link no fault touches.
-func (r *run) dialDirectly(node string) workload.Client {
-	return r.session.Dial(r.forClients(node, nil))
+func (p *clientPool) dialDirectly(node string) workload.Client {
+	return p.session.Dial(p.forClients(node, nil))
 }
 
 // clientSide is the cluster as clients see it.
@@ -46,13 +135,13 @@ func (c clientSide) Address(node, port string) string {
 }
 
 // clientRecorder records the events of the clients that dial makes.
-type clientRecorder struct{ r *run }
+type clientRecorder struct{ pool *clientPool }
 
 func (c clientRecorder) Record(e history.Event) (history.Event, error) {
-	if c.r.links != nil {
-		c.r.links.Note(e)
+	if c.pool.links != nil {
+		c.pool.links.Note(e)
 	}
-	return masked{c.r.tally}.Record(e)
+	return masked{c.pool.tally}.Record(e)
 }
 
 // masked hides secrets in the errors of operations: a server may quote a password.

@@ -102,7 +102,7 @@ func (r *run) openControl(ctx context.Context, e *nemesis.Env) (stop func() erro
 	e.Board = new(nemesis.Board)
 	heard := func(a history.Announcement) {
 		r.log.Event("▌   %s reached failpoint %s, action %s", a.Node, a.Failpoint, a.Action)
-		_, err := r.recorder.Load().Record(history.Event{
+		_, err := r.journal.recorder.Load().Record(history.Event{
 			Process: history.Nemesis, Kind: history.Info, F: history.Announced, Node: a.Node, Value: history.Encode(a),
 		})
 		mu.Lock()
@@ -112,23 +112,14 @@ func (r *run) openControl(ctx context.Context, e *nemesis.Env) (stop func() erro
 	}
 	l := newListeners(target, r.cluster, heard)
 	e.Control = heardControl{target.Within(r.cluster), l}
-	r.board.Store(e.Board)
+	r.journal.board.Store(e.Board)
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	done := make(chan struct{})
 	go func() { defer close(done); l.listen(ctx) }()
 	return func() error {
 		cancel()
 		<-done
-		r.board.Store(nil)
+		r.journal.board.Store(nil)
 		return recording
 	}
-}
-
-// announceWait is how long to wait for an announcement that a node sent before it exited.
-const announceWait = time.Second
-
-// expectedCrash reports whether a failpoint made the node exit, as the scenario wanted.
-func (r *run) expectedCrash(i cluster.Incident) bool {
-	board := r.board.Load()
-	return board != nil && i.Kind == cluster.Exited && board.Crashed(i.Node, announceWait)
 }

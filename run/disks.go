@@ -74,25 +74,3 @@ func (d disks) Outcome(ctx context.Context, node string) (serves bool, said stri
 		}
 	}
 }
-
-// expectedRefusal reports whether the node exited as it should, because the schedule had damaged
-// its log.
-func (r *run) expectedRefusal(i cluster.Incident) bool {
-	env := r.env.Load()
-	return env != nil && i.Kind == cluster.Exited && env.Refuses(i.Node, i.What)
-}
-
-// badDisk returns why a node may exit if a fault has filled or broken its disk, and else "". The
-// fault starts the node again only when its disk works.
-func (r *run) badDisk(i cluster.Incident) string {
-	if env := r.env.Load(); env != nil && env.BadDisk(i.Node) && !i.Exit.AtStart {
-		return "its disk failed"
-	}
-	return ""
-}
-
-// absent reports whether a node has refused to start. The run no longer waits for it.
-func (r *run) absent(node string) bool {
-	env := r.env.Load()
-	return env != nil && env.Refused(node)
-}

@@ -72,7 +72,8 @@ func (d *Diagnosis) runtime(ctx context.Context, kind scenario.RuntimeKind, bina
 		f.Seen, err = freePorts()
 		f.Cure = "stop programs that use many ports"
 	}
-	if f.Err = err; err == nil {
+	f.Err = err
+	if err == nil {
 		d.Usable = append(d.Usable, kind.Name)
 	}
 	d.Findings = append(d.Findings, f)
@@ -97,7 +98,8 @@ func (d *Diagnosis) system(ctx context.Context, kind scenario.SystemKind, binary
 	f.Err, f.Cure = errors.New("it needs the runtime docker"), "see the runtime docker"
 	if slices.Contains(d.Usable, "docker") {
 		var r *docker.Runtime
-		if r, f.Err = docker.New(docker.Options{}); f.Err == nil {
+		r, f.Err = docker.New(docker.Options{})
+		if f.Err == nil {
 			f.Seen, f.Err = r.Prepared(ctx, program)
 		}
 	}
@@ -110,8 +112,8 @@ func freePorts() (seen string, err error) {
 	const ports = 5*2 + 20
 	var open []net.Listener
 	for range ports {
-		l, listening := net.Listen("tcp", "127.0.0.1:0")
-		if err = listening; err != nil {
+		var l net.Listener
+		if l, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 			break
 		}
 		open = append(open, l)
@@ -129,7 +131,8 @@ func freePorts() (seen string, err error) {
 func examineTool(ctx context.Context, f Finding, question string, programs ...string) Finding {
 	for _, program := range programs {
 		var out []byte
-		if out, f.Err = exec.CommandContext(ctx, program, question).Output(); f.Err == nil {
+		out, f.Err = exec.CommandContext(ctx, program, question).Output()
+		if f.Err == nil {
 			f.Seen = strings.TrimSpace(string(out))
 			return f
 		}

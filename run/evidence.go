@@ -56,7 +56,7 @@ func (r *run) keepData(ctx context.Context) {
 	})
 }
 
-// maskLogs runs last, also after an error.
+// maskLogs hides passwords in the run's logs. It runs last, even after an error.
 func (r *run) maskLogs() {
 	if err := evidence.MaskLogs(r.dir); err != nil {
 		r.log.Printf("! the logs in %s may have passwords: %v", r.dir, err)

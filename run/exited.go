@@ -20,8 +20,8 @@ type exitedNodes struct {
 	crashed bool            // one of them was a crash
 }
 
-// keepEarly reports whether an incident comes before the history, and keeps it if it is an exit. If
-// another one matters, the set-up fails.
+// keepEarly reports whether an incident comes before the history, and keeps it if it is an exit. It
+// drops other incidents, because one that matters makes the set-up fail anyway.
 func (n *exitedNodes) keepEarly(e history.Event, exit history.Exit) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -16,8 +16,8 @@ import (
 )
 
 func (r *run) faultEnv() *nemesis.Env {
-	e := &nemesis.Env{Cluster: r.cluster, Clients: r.runner, Recorder: r.recorder.Load()}
-	e.Clocks, e.Layout, e.ClientLinks = r.wallClocks(), r.s.Layout(), r.links
+	e := &nemesis.Env{Cluster: r.cluster, Clients: r.clients.runner, Recorder: r.journal.recorder.Load()}
+	e.Clocks, e.Layout, e.ClientLinks = r.wallClocks(), r.s.Layout(), r.clients.links
 	e.Startup = r.bounds.startup
 	r.health.Serve(e)
 	e.Roster, e.Members, e.Election = r.roster, r.s.Membership(), cmp.Or(r.s.ElectionTimeout(), time.Second)
@@ -27,7 +27,7 @@ func (r *run) faultEnv() *nemesis.Env {
 	}
 	target, _ := r.s.Cluster.Options.(systems.Logged)
 	e.Disks = disks{r.cluster, r, target}
-	r.env.Store(e)
+	r.journal.env.Store(e)
 	return e
 }
 
@@ -36,8 +36,8 @@ func (r *run) newMonitor() *health.Monitor {
 	meter := machine.NewMeter()
 	m := &health.Monitor{
 		Observer: r.watch, Readers: r.s.Readers(), Writers: r.s.Writers(), Slowest: r.s.Slowest(),
-		Crashed: r.exited.has, Share: func() float64 { return processorShare(meter) },
-		Disturbed: func() bool { return r.exited.disturbed() || machine.MemoryKills() > r.killsBefore },
+		Crashed: r.journal.exited.has, Share: func() float64 { return processorShare(meter) },
+		Disturbed: func() bool { return r.journal.exited.disturbed() || machine.MemoryKills() > r.journal.killsBefore },
 	}
 	m.Direct = cmp.Or(r.s.Workload.Retry, workload.RetryNone) == workload.RetryNone
 	return m

@@ -29,17 +29,17 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 	ctx, cancel := r.patience(reading)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { r.log.Printf("interrupted; next: check") })()
-	r.restore(ctx)
+	restorer{r.base, r.journal, r.wallClocks()}.restore(ctx, r.watch.Present())
 	process, err := r.settleMembers(ctx, process)
 	if err != nil {
 		return err
 	}
 	last := final.Reader{
 		System: r.s.Cluster.Options, Observer: r.watch, Health: r.health, Log: r.log,
-		Recorder: masked{r.recorder.Load()},
-		Report:   r.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
-		Kind: r.kind(), Generator: r.generator, Keys: r.tally.used(), Reused: r.o.Round > 0,
-		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size, Lists: r.lists(),
+		Recorder: masked{r.journal.recorder.Load()},
+		Report:   r.journal.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
+		Kind: r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Reused: r.o.Round > 0,
+		Dial: r.clients.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.clients.size, Lists: r.lists(),
 		Eventual: slices.Contains(r.s.Checks, judge.Eventual), Clients: r.s.Workload.Clients / len(r.s.Nodes()),
 		Complete: r.complete(ctx),
 	}
@@ -50,7 +50,7 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		err = r.health.AwaitRecovery(waiting, r.end(last.Reads))
 	}
 	if ctx.Err() != nil {
-		err = errors.Join(err, r.recordInterrupt("during the last reads"))
+		err = errors.Join(err, r.journal.recordInterrupt("during the last reads"))
 	}
 	return err
 }
@@ -61,7 +61,7 @@ func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFun
 	if r.o.GiveUp == 0 {
 		return ctx, func() {}
 	}
-	if r.o.StopAt != "" && r.halted.Load() {
+	if r.o.StopAt != "" && r.journal.halted.Load() {
 		return context.WithTimeout(ctx, min(r.o.GiveUp, 3*time.Second+2*r.bounds.startup))
 	}
 	return context.WithTimeout(ctx, r.o.GiveUp)
@@ -70,23 +70,23 @@ func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFun
 // unusedRound names keys that no run on the same cluster has.
 const unusedRound = 1000
 
-// end says what the system owes after the last fault.
+// end configures the wait for the system to serve again after the last fault.
 func (r *run) end(reads health.Reads) health.End {
 	unused := r.s.Workload.Options()
 	unused.Round, unused.WriteOnce = unusedRound+r.o.Round, 0
 	// The wait takes minutes, and would add little to a run that has its anomaly.
 	expect := r.s.Expect
-	wanted := !r.halted.Load() && !slices.Contains(expect.Allow, checker.NoRecovery)
+	wanted := !r.journal.halted.Load() && !slices.Contains(expect.Allow, checker.NoRecovery)
 	others := len(expect.Anomalies) > 0 && !slices.Contains(expect.Anomalies, checker.NoRecovery)
 	return health.End{
 		Reads:  reads,
 		Always: wanted && slices.Contains(r.s.Checks, nodes.Recovery{}.Name()), IfUnknown: wanted && !others,
 		MayPause: r.s.Limits.LeaderChanges == nil && r.s.Limits.TermGrowth == nil, // a pause may cause an election
 		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),
-		Kind:     r.kind(), Generator: r.generator, Keys: r.tally.used(), Unused: r.kind().New(unused),
-		Dial: r.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.size,
-		Recorder: masked{r.recorder.Load()}, Report: r.incident,
-		Restarted: r.env.Load().Restarted, LastWords: r.lastWords,
+		Kind:     r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Unused: r.kind().New(unused),
+		Dial: r.clients.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.clients.size,
+		Recorder: masked{r.journal.recorder.Load()}, Report: r.journal.incident,
+		Restarted: r.journal.env.Load().Restarted, LastWords: r.lastWords,
 	}
 }
 
@@ -109,7 +109,7 @@ const afterInterrupt = 10 * time.Second
 // patience returns the context for the waits at the end of a run, which an interrupt ends.
 func (r *run) patience(ctx context.Context) (context.Context, context.CancelFunc) {
 	whole := context.WithoutCancel(ctx)
-	if _, late := r.generator.(workload.Deliverer); late { // messages are lost only if they do not come for long
+	if _, late := r.clients.generator.(workload.Deliverer); late { // messages are lost only if they do not come for long
 		return context.WithCancel(whole)
 	}
 	if ctx.Err() != nil {

@@ -2,10 +2,10 @@ package run
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
@@ -13,27 +13,18 @@ import (
 	"schism/run/internal/machine"
 )
 
-// clientIncident ends the run before it begins, or becomes a part of its history.
-func (r *run) clientIncident(i cluster.Incident) {
-	if r.recorder.Load() == nil {
-		r.unfit.Store(&i)
-		return
-	}
-	r.incident(i)
-}
-
 // incident records something that happened to the cluster and that the schedule did not order.
-func (r *run) incident(i cluster.Incident) {
+func (j *journal) incident(i cluster.Incident) {
 	e := history.Event{
 		Process: history.Nemesis, Kind: history.Info, F: history.Incident, Node: i.Node,
 		Value: history.Encode(i.Kind), Error: strings.TrimSpace(i.Node + " " + i.What),
 	}
 	exit := history.Exit{Status: i.Exit.Status, Signal: i.Exit.Signal, Words: strictyaml.Mask(i.Exit.Words),
-		NoMemory: machine.MemoryKills() > r.killsBefore, Excuse: i.Exit.Excuse}
-	if i.Kind == cluster.Exited && !slices.Contains(r.s.Layout().Services, i.Node) { // a service is not under test
-		exit.Expected = cmp.Or(r.badDisk(i), r.noMember(i.Node, exit))
+		NoMemory: machine.MemoryKills() > j.killsBefore, Excuse: i.Exit.Excuse}
+	if i.Kind == cluster.Exited && !slices.Contains(j.s.Layout().Services, i.Node) { // a service is not under test
+		exit.Expected = cmp.Or(j.badDisk(i), j.noMember(i.Node, exit))
 		// expectedCrash comes last, because it waits: the fault of the disk could be over by then.
-		if exit.Expected == "" && (r.expectedRefusal(i) || r.expectedCrash(i)) {
+		if exit.Expected == "" && (j.expectedRefusal(i) || j.expectedCrash(i)) {
 			return // the history has the refusal, or the failpoint
 		}
 		e.F, e.Value = history.Exited, history.Encode(exit)
@@ -50,62 +41,70 @@ func (r *run) incident(i cluster.Incident) {
 	e.Error = strictyaml.Mask(e.Error)
 	switch {
 	case exit.Expected != "":
-		r.log.Printf("%s", e.Error)
-	case r.recorder.Load() == nil && r.exited.keepEarly(e, exit):
-		r.log.Printf("! %s", e.Error)
+		j.log.Printf("%s", e.Error)
+	case j.recorder.Load() == nil && j.exited.keepEarly(e, exit):
+		j.log.Printf("! %s", e.Error)
 		return
-	case r.noteIncident(i, e):
-		r.log.Printf("! %s", e.Error)
+	case j.noteIncident(i, e):
+		j.log.Printf("! %s", e.Error)
 	default:
-		r.log.Quiet("! %s", e.Error) // the result has their number
+		j.log.Quiet("! %s", e.Error) // the result has their number
 	}
-	if rec := r.recorder.Load(); rec != nil {
-		r.recordIncident(rec, e)
+	if rec := j.recorder.Load(); rec != nil {
+		j.recordIncident(rec, e)
 	}
 }
 
 // noteIncident reports whether an incident is the first one with its cause.
-func (r *run) noteIncident(i cluster.Incident, e history.Event) (first bool) {
-	if env := r.env.Load(); env != nil && i.Kind == cluster.Exited {
+func (j *journal) noteIncident(i cluster.Incident, e history.Event) (first bool) {
+	if env := j.env.Load(); env != nil && i.Kind == cluster.Exited {
 		env.NoteExit(i.Node)
 	}
-	return r.exited.add(i, e)
+	return j.exited.add(i, e)
 }
 
-func (r *run) recordIncident(rec *history.Recorder, e history.Event) {
+func (j *journal) recordIncident(rec *history.Recorder, e history.Event) {
 	if _, err := rec.Record(e); err != nil {
-		r.log.Printf("! cannot record this incident: %v", err)
+		j.log.Printf("! cannot record this incident: %v", err)
 	}
 }
 
-// createHistory creates the history, with the nodes that have exited before it.
-func (r *run) createHistory(tested []history.Tested) (*history.Recorder, error) {
-	rec, err := history.Create(r.dir.History(), history.Header{
-		Scenario: r.s.Name, Nodes: r.s.Nodes(), Layout: r.s.Layout(), Model: r.kind().Model, Tested: tested,
-	})
-	if err != nil {
-		return nil, err
-	}
-	r.recorder.Store(rec)
-	for _, e := range r.exited.takeEarly() {
-		r.noteIncident(cluster.Incident{Node: e.Node, Kind: cluster.Exited}, e)
-		r.recordIncident(rec, e)
-	}
-	return rec, nil
+// expectedRefusal reports whether the node exited as it should, because the schedule had damaged
+// its log.
+func (j *journal) expectedRefusal(i cluster.Incident) bool {
+	env := j.env.Load()
+	return env != nil && i.Kind == cluster.Exited && env.Refuses(i.Node, i.What)
 }
 
-// recordEarlyCrash takes the error that has ended a run. If a node crashed before the history
-// began, that is no mistake of the scenario: the run gets a history with the crash, and so a
-// verdict.
-func (r *run) recordEarlyCrash(failure error) error {
-	if failure == nil || r.recorder.Load() != nil || !r.exited.crashedEarly() {
-		return failure
+// badDisk returns why a node may exit if a fault has filled or broken its disk, and else "". The
+// fault starts the node again only when its disk works.
+func (j *journal) badDisk(i cluster.Incident) string {
+	if env := j.env.Load(); env != nil && env.BadDisk(i.Node) && !i.Exit.AtStart {
+		return "its disk failed"
 	}
-	r.log.Printf("%v", failure)
-	rec, err := r.createHistory(nil)
-	if err != nil {
-		return errors.Join(failure, err)
+	return ""
+}
+
+// absent reports whether a node has refused to start. The run no longer waits for it.
+func (j *journal) absent(node string) bool {
+	env := j.env.Load()
+	return env != nil && env.Refused(node)
+}
+
+// noMember returns why a node may exit if it is not certainly a member, and else "". Many systems
+// end such a node, but none must crash.
+func (j *journal) noMember(node string, exit history.Exit) string {
+	if j.roster.MayExit(node) && !exit.Crashed() {
+		return "it may have been no member"
 	}
-	r.recordHalt(rec, "because a node crashed while the cluster started")
-	return rec.Close()
+	return ""
+}
+
+// announceWait is how long to wait for an announcement that a node sent before it exited.
+const announceWait = time.Second
+
+// expectedCrash reports whether a failpoint made the node exit, as the scenario wanted.
+func (j *journal) expectedCrash(i cluster.Incident) bool {
+	board := j.board.Load()
+	return board != nil && i.Kind == cluster.Exited && board.Crashed(i.Node, announceWait)
 }

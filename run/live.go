@@ -22,10 +22,10 @@ func (r *run) judgeLive(ctx context.Context, stop func()) (done <-chan struct{})
 			r.log.Event("✗ %s", line)
 		}
 		if r.o.StopOnAnomaly && ctx.Err() == nil {
-			r.halt("because of --stop-on-anomaly")
+			r.journal.halt("because of --stop-on-anomaly")
 			stop()
 		} else if a.Name == r.o.StopAt && ctx.Err() == nil {
-			r.halt("because it has found " + a.Name)
+			r.journal.halt("because it has found " + a.Name)
 			stop()
 		}
 	}

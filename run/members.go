@@ -25,7 +25,7 @@ func (r *run) lists() final.Lists {
 		return final.Lists{}
 	}
 	l := final.Lists{Membership: r.s.Membership(), Rostered: r.roster.Cluster(r.cluster), Spread: r.bounds.recover}
-	l.MayRejoin = func(node string) bool { return r.env.Load().MayRejoin(node) }
+	l.MayRejoin = func(node string) bool { return r.journal.env.Load().MayRejoin(node) }
 	if system, known := r.s.Cluster.Options.(systems.Elector); known { // its nodes say when they have caught up
 		l.Spread = max(3*time.Second, 10*system.LeastElectionTimeout())
 	}
@@ -53,43 +53,35 @@ func (r *run) checkLists(ctx context.Context) error {
 }
 
 // settleMembers ends the changes of members that a fault has interrupted. Then it sends a write to
-// each removed node. If one still acknowledges writes of its own, the last reads lack that. It
+// each removed node: if that node wrongly acknowledges it, the last reads show a lost write. It
 // returns the next process number that is free.
 func (r *run) settleMembers(ctx context.Context, p history.Process) (history.Process, error) {
 	if !r.s.Nemesis.ChangesMembers() || r.quorumLost(ctx) {
 		return p, nil
 	}
 	pending.Next(ctx, "the changes of members to end")
-	switch err := r.env.Load().Settle(ctx, r.watch, r.log.Event); {
+	switch err := r.journal.env.Load().Settle(ctx, r.watch, r.log.Event); {
 	case err == nil || ctx.Err() != nil:
 	case errors.Is(err, nemesis.ErrUndone):
-		r.incident(cluster.Incident{Kind: history.WrongMembers, What: strings.ReplaceAll(err.Error(), "\n", "; ")})
+		r.journal.incident(cluster.Incident{Kind: history.WrongMembers, What: strings.ReplaceAll(err.Error(), "\n", "; ")})
 	default:
-		r.incident(cluster.Incident{Kind: health.NotReady, What: "after the last fault, " + err.Error()})
+		r.journal.incident(cluster.Incident{Kind: health.NotReady, What: "after the last fault, " + err.Error()})
 	}
 	for _, node := range r.roster.Members().Removed {
-		op, ok := health.DrawWrite(r.generator, workload.Random(r.s.Seed))
+		op, ok := health.DrawWrite(r.clients.generator, workload.Random(r.s.Seed))
 		if !ok || !slices.Contains(r.s.Writers(), node) || r.watch.Exited(ctx, node) {
 			continue
 		}
-		op.Model, op.Size = r.kind().Model, r.size
-		client := r.dialDirectly(node)
+		op.Model, op.Size = r.kind().Model, r.clients.size
+		client := r.clients.dialDirectly(node)
 		workload.Prepare(ctx, client)
-		a, err := workload.Do(masked{r.tally}, client, p, node, op, r.s.Workload.Timeout)
-		if client.Close(); err != nil {
+		a, err := workload.Do(masked{r.clients.tally}, client, p, node, op, r.s.Workload.Timeout)
+		client.Close()
+		if err != nil {
 			return p, err
 		}
-		r.generator.Done(op, a)
+		r.clients.generator.Done(op, a)
 		p++
 	}
 	return p, nil
-}
-
-// noMember returns why a node may exit if it is not certainly a member, and else "". Many systems
-// end such a node, but none must crash.
-func (r *run) noMember(node string, exit history.Exit) string {
-	if r.roster.MayExit(node) && !exit.Crashed() {
-		return "it may have been no member"
-	}
-	return ""
 }

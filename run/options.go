@@ -46,25 +46,33 @@ type Options struct {
 	// StopOnAnomaly ends the run at the first certain anomaly: the clients and faults stop, and the
 	// run finishes as usual.
 	StopOnAnomaly bool
-	// StopAt does the same only for the anomaly with this name. Runs in Kubernetes go on.
+
+	// The remaining options serve the hunt, which makes hundreds of short runs. No flag sets them, and
+	// their zero values change nothing. They are public, so they must stay where they are. Do not
+	// extend this list: further hooks belong in one struct of run/internal, behind a single field.
+
+	// StopAt is like StopOnAnomaly, but only for the anomaly with this name. Runs in Kubernetes ignore
+	// it.
 	StopAt string
-	// GiveUp, unless it is 0, interrupts the last reads after this time, and likewise the wait for a
-	// system that does not serve. Such a run is not valid, but does not prove that the system is
-	// stuck. Runs in Kubernetes wait as usual.
+	// GiveUp interrupts the last reads after this time, and likewise the wait for a system that does
+	// not serve. Such a run is not valid, but does not prove that the system is stuck. Runs in
+	// Kubernetes ignore it.
 	GiveUp time.Duration
-	// Start takes the place of the runtime's own Start, unless it is nil. So several runs can use one
-	// cluster in turn.
+	// Finishing is called when the clients have stopped, so that another run can start while this one
+	// only waits. The run calls done before it checks the history.
+	Finishing func() (done func())
+
+	// With these four, several runs use one cluster in turn.
+
+	// Start replaces the runtime's own Start.
 	Start func(context.Context, cluster.Runtime, cluster.Spec) (cluster.Cluster, error)
-	// Stop takes the place of the cluster's own Close, unless it is nil.
+	// Stop replaces the cluster's own Close.
 	Stop func(context.Context) error
 	// Round is how many runs have used the cluster before. Each of them has keys of its own.
 	Round int
-	// Started, unless it is nil, gets the time that the cluster needed to become ready. It returns the
-	// time that a new cluster needs, which is longer if this one was used before.
+	// Started gets the time that the cluster needed to become ready. It returns the time that a new
+	// cluster needs, which is longer if this one was used before.
 	Started func(took time.Duration) time.Duration
-	// Finishing, unless it is nil, is called when the clients have stopped. The run calls done after
-	// the last reads and the wait for a recovery, before it checks the history.
-	Finishing func() (done func())
 }
 
 // Outcome is the result of a run that has a verdict.

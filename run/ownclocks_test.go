@@ -40,7 +40,7 @@ func runWithOwnClocks(t *testing.T) *checker.Result {
 		t.Fatal(err)
 	}
 	o := options(t, "process")
-	r := &run{s: s.Resolve(o.Runtime, o.Seed), o: o, bounds: usualBounds()}
+	r := newRun(s.Resolve(o.Runtime, o.Seed), o)
 	if err := r.open(t.Context()); err != nil {
 		t.Fatal(err)
 	}

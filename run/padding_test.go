@@ -65,7 +65,7 @@ func TestTryPadding(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer log.Close()
-			r := &run{s: s, session: clients.Alone(driver), log: log, bounds: usualBounds()}
+			r := &clientPool{base: &base{s: s, log: log, bounds: usualBounds()}, session: clients.Alone(driver)}
 			err = r.tryPadding(t.Context())
 			if r.size != c.size || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
 				t.Errorf("the size is %d and the error %v, want %d and %q", r.size, err, c.size, c.err)

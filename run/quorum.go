@@ -14,7 +14,7 @@ import (
 // no node for clients. A node that a fault will start again when it ends still counts as available.
 func (r *run) quorumLost(ctx context.Context) bool {
 	left := func(node string) bool {
-		if env := r.env.Load(); !r.exited.has(node) || env != nil && env.KeepsDown(node) {
+		if env := r.journal.env.Load(); !r.journal.exited.has(node) || env != nil && env.KeepsDown(node) {
 			return true
 		}
 		state, err := r.cluster.State(ctx, node)
@@ -32,7 +32,7 @@ func (r *run) guardQuorum(ctx context.Context, faults *nemesis.Nemesis, stop fun
 	go func() {
 		defer close(over)
 		wait.Once(ctx, func() bool { return r.quorumLost(ctx) && !comesBack() }, func() {
-			r.halt("because too many nodes are down and no fault starts them again")
+			r.journal.halt("because too many nodes are down and no fault starts them again")
 			stop()
 		})
 	}()

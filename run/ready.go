@@ -20,7 +20,7 @@ func (r *run) ready(ctx context.Context) error {
 	go wait.Once(ctx, func() bool {
 		refused := r.watch.Refused()
 		hopeless := refused != nil && (time.Since(began) > refusalTime || errors.Is(refused, cluster.ErrNoProgram))
-		return hopeless || r.exited.crashedEarly()
+		return hopeless || r.journal.exited.crashedEarly()
 	}, cancel)
 	state, err := r.health.AwaitReady(ctx)
 	if refused := r.watch.Refused(); err != nil && refused != nil {

@@ -42,7 +42,8 @@ func unready(t *testing.T) *run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &run{s: s, bounds: usualBounds(), dir: history.RunDir(t.TempDir())}
+	r := newRun(s, Options{})
+	r.dir = history.RunDir(t.TempDir())
 	if r.log, err = openLog(r.dir.Log(), nil); err != nil {
 		t.Fatal(err)
 	}

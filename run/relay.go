@@ -28,7 +28,8 @@ func (r *relay) Show(m Moment) {
 	for i, fault := range m.Faults {
 		m.Faults[i] = strictyaml.Mask(fault)
 	}
-	if r.last.At = m.At; reflect.DeepEqual(r.last, m) {
+	r.last.At = m.At
+	if reflect.DeepEqual(r.last, m) {
 		return
 	}
 	r.last = m

@@ -15,9 +15,16 @@ import (
 // its undo failed, or the measurement that proved its end was wrong.
 const leftOn cluster.IncidentKind = "fault-left-on"
 
-// restore is a safety net. The nemesis has already undone its faults; restore ends those whose undo
-// failed or was interrupted. It records what it finds. If ctx ends, it waits for no node any more.
-func (r *run) restore(ctx context.Context) {
+// restorer is a safety net. The nemesis has already undone its faults; a restorer ends those whose
+// undo failed or was interrupted, and records each of them as an incident.
+type restorer struct {
+	*base
+	journal *journal
+	clocks  cluster.WallClocks
+}
+
+// restore heals all links and these nodes. If ctx ends, it waits for no node any more.
+func (r restorer) restore(ctx context.Context, present []string) {
 	healing, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
 	defer cancel()
 	if err := r.cluster.SetCuts(healing, nil); err != nil {
@@ -29,7 +36,7 @@ func (r *run) restore(ctx context.Context) {
 	waiting, cancel := context.WithTimeout(ctx, r.bounds.remove)
 	defer cancel()
 	var nodes sync.WaitGroup // in parallel: a node that does not answer must not delay the others
-	for _, node := range r.watch.Present() {
+	for _, node := range present {
 		nodes.Go(func() {
 			switch err := r.restoreNode(healing, waiting, node); {
 			case err == nil || ctx.Err() != nil:
@@ -43,8 +50,8 @@ func (r *run) restore(ctx context.Context) {
 	nodes.Wait()
 }
 
-func (r *run) reportLeftOn(node, what string) {
-	r.incident(cluster.Incident{Node: node, Kind: leftOn, What: what})
+func (r restorer) reportLeftOn(node, what string) {
+	r.journal.incident(cluster.Incident{Node: node, Kind: leftOn, What: what})
 }
 
 var errExitedAgain = errors.New("it was started again, and exited again")
@@ -52,7 +59,7 @@ var errExitedAgain = errors.New("it was started again, and exited again")
 // restoreNode makes a node run, and undoes what was set inside it. Meanwhile an armed failpoint may
 // end the node. It is started only once: if it stops again, that is an error. When waiting ends, it
 // does not try again.
-func (r *run) restoreNode(ctx, waiting context.Context, node string) error {
+func (r restorer) restoreNode(ctx, waiting context.Context, node string) error {
 	started := false
 	for {
 		was, err := r.cluster.State(ctx, node)
@@ -65,7 +72,7 @@ func (r *run) restoreNode(ctx, waiting context.Context, node string) error {
 			err = r.startOrResume(ctx, node, was)
 		}
 		if err == nil {
-			err = r.wallClocks().SetWallClock(ctx, node, cluster.ClockShift{})
+			err = r.clocks.SetWallClock(ctx, node, cluster.ClockShift{})
 		}
 		if err == nil {
 			err = r.release(ctx, node)
@@ -80,10 +87,10 @@ func (r *run) restoreNode(ctx, waiting context.Context, node string) error {
 const startPoll = 10 * time.Millisecond
 
 // startOrResume starts a node that is down, and resumes one that is paused.
-func (r *run) startOrResume(ctx context.Context, node string, was cluster.State) error {
+func (r restorer) startOrResume(ctx context.Context, node string, was cluster.State) error {
 	switch was {
 	case cluster.Stopped:
-		if !r.exited.has(node) { // already recorded as an incident
+		if !r.journal.exited.has(node) { // already recorded as an incident
 			r.reportLeftOn(node, "had to be started after the last fault")
 		}
 		return r.cluster.StartNode(ctx, node)
@@ -95,7 +102,7 @@ func (r *run) startOrResume(ctx context.Context, node string, was cluster.State)
 }
 
 // release undoes what was set inside a node through its control port, if it has one.
-func (r *run) release(ctx context.Context, node string) error {
+func (r restorer) release(ctx context.Context, node string) error {
 	target, can := r.s.Cluster.Options.(systems.Controllable)
 	if !can || !target.Controlled() {
 		return nil

@@ -17,7 +17,6 @@ import (
 	"schism/cluster/clustertest"
 	"schism/history"
 	"schism/nemesis"
-	"schism/run/internal/observer"
 	"schism/run/runtest"
 	"schism/scenario"
 	"schism/systems/raftkv"
@@ -100,10 +99,10 @@ func TestRestore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &run{s: s, bounds: usualBounds(), log: log, cluster: c}
-	r.watch = observer.New(observer.Config{Nodes: s.Nodes()})
-	r.recorder.Store(rec)
-	r.restore(t.Context())
+	r := newRun(s, Options{})
+	r.log, r.cluster = log, c
+	r.journal.recorder.Store(rec)
+	restorer{r.base, r.journal, c}.restore(t.Context(), s.Nodes())
 	if err := rec.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -12,14 +12,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"schism/checker"
 	"schism/clients"
 	"schism/clock"
 	"schism/cluster"
-	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/logtime"
 	"schism/internal/pending"
@@ -29,7 +27,6 @@ import (
 	"schism/run/internal/observer"
 	"schism/scenario"
 	"schism/systems"
-	"schism/workload"
 )
 
 // Run runs a scenario. It starts the cluster, runs clients and faults, heals the cluster, reads
@@ -37,7 +34,7 @@ import (
 // once, and the remaining steps follow as usual. An error means that schism itself failed and that
 // there is no verdict.
 func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error) {
-	r := &run{s: s.Resolve(o.Runtime, o.Seed), o: o, bounds: usualBounds()}
+	r := newRun(s.Resolve(o.Runtime, o.Seed), o)
 	err := r.open(ctx)
 	if r.log != nil {
 		defer r.log.Close()
@@ -54,7 +51,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 	if v, ok := o.Progress.(Viewer); ok {
 		defer r.view.show(v)()
 	}
-	if err := r.recordEarlyCrash(r.record(ctx)); err != nil {
+	if err := r.journal.recordEarlyCrash(r.record(ctx)); err != nil {
 		r.log.Quiet("%s: %v", runFailed, err) // the caller says so, too
 		return nil, fmt.Errorf("%w\n  the log and the history so far are in %s", err, r.dir)
 	}
@@ -72,7 +69,7 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 	return &Outcome{Dir: r.dir, Result: judged.result, Unwritten: judged.write(ctx), Kept: r.kept()}, nil
 }
 
-// runFailed stands in the log before the error that ended a run.
+// runFailed precedes the error that ended a run, in its log and its history.
 const runFailed = "the run failed"
 
 func (r *run) sayEarly(message string) {
@@ -81,45 +78,30 @@ func (r *run) sayEarly(message string) {
 
 // run is the state of one run.
 type run struct {
-	s      *scenario.Scenario
-	o      Options
-	bounds bounds
-
-	runtime cluster.Runtime
-	dir     history.RunDir
-	id      string    // names the cluster
-	began   time.Time // when the cluster was started
-	log     *runLog
+	*base
+	journal *journal
+	clients *clientPool
 	view    viewState
-	cluster cluster.Cluster // nil if it did not start, or was removed after an error
-	roster  *nemesis.Roster
-	session clients.Session
-	links   *nemesis.ClientLinks             // nil: no fault names the clients
-	unfit   atomic.Pointer[cluster.Incident] // what clients did wrong before the history begins
-	runner  *workload.Runner
-	watch   *observer.Observer
-	health  *health.Monitor
-	tally   *tally
-	// generator makes the operations of the clients; nil until they start.
-	generator workload.Generator
-	size      int                              // of the values, or of the largest ones
-	recorder  atomic.Pointer[history.Recorder] // nil until the history begins
-	board     atomic.Pointer[nemesis.Board]    // set while the control ports are in use
-	env       atomic.Pointer[nemesis.Env]      // set before the first fault
+	runtime cluster.Runtime
+
+	// start sets these.
+	id     string    // names the cluster
+	began  time.Time // when the cluster was started
+	watch  *observer.Observer
+	health *health.Monitor
 
 	// use is called in place of the clients and faults: see TryOut.
 	use func([]cluster.Node) error
+}
 
-	wrote       bool // clients have written, or are about to
-	exited      exitedNodes
-	killsBefore int64       // for lack of memory, at the start of the cluster
-	halted      atomic.Bool // schism ended the run early
-	interrupted bool        // an interrupt did so, which the history says
+func newRun(s *scenario.Scenario, o Options) *run {
+	b := &base{s: s, o: o, bounds: usualBounds(), roster: nemesis.NewRoster(s.Nodes(), s.Layout())}
+	j := &journal{base: b}
+	return &run{base: b, journal: j, clients: &clientPool{base: b, journal: j}}
 }
 
 // open chooses the runtime and makes the run's directory.
 func (r *run) open(ctx context.Context) (err error) {
-	r.roster = nemesis.NewRoster(r.s.Nodes(), r.s.Layout())
 	if r.o.Binary == "" {
 		if r.o.Binary, err = ownBinary(); err != nil {
 			return err
@@ -128,7 +110,8 @@ func (r *run) open(ctx context.Context) (err error) {
 	var why string
 	choosing, stop := showWaits(ctx, r.s.Name, "the runtime to answer", r.o.Progress)
 	r.runtime, why, err = chooseRuntime(choosing, r.s.Cluster.Runtime, r.o.Binary)
-	if stop(); err != nil {
+	stop()
+	if err != nil {
 		return err
 	}
 	r.runtime = r.s.Fit(r.runtime)
@@ -166,25 +149,25 @@ func (r *run) open(ctx context.Context) (err error) {
 // record starts the cluster, runs the scenario and writes the history. It removes the cluster only
 // after an error.
 func (r *run) record(ctx context.Context) (err error) {
-	r.session, err = clients.Start(r.s.Client.Options, clients.Run{
-		Dir: r.dir.Clients(), Report: r.clientIncident, Consumers: r.kind().Drains,
+	r.clients.session, err = clients.Start(r.s.Client.Options, clients.Run{
+		Dir: r.dir.Clients(), Report: r.clients.clientIncident, Consumers: r.kind().Drains,
 	})
 	if err != nil {
 		return err
 	}
 	defer func() {
 		pending.Next(ctx, "the clients to close")
-		r.session.Close()
+		r.clients.session.Close()
 	}()
 	if r.s.StrikesClients() {
-		r.links = nemesis.NewClientLinks(r.clientIncident)
-		defer r.links.Close()
+		r.clients.links = nemesis.NewClientLinks(r.clients.clientIncident)
+		defer r.clients.links.Close()
 	}
 	if err := r.start(ctx); err != nil {
 		return err
 	}
 	defer func() {
-		r.leave(ctx)
+		r.clients.leave(ctx)
 		if err != nil {
 			r.remove(ctx)
 			r.cluster = nil
@@ -204,9 +187,9 @@ func (r *run) record(ctx context.Context) (err error) {
 		pending.Next(ctx, fmt.Sprintf("the disk of %s to take the whole history", r.dir))
 		stop()
 		err = errors.Join(err, <-watched)
-		if rec := r.recorder.Load(); rec != nil {
+		if rec := r.journal.recorder.Load(); rec != nil {
 			if err != nil {
-				r.recordFailure(rec, err)
+				r.journal.recordFailure(err)
 			}
 			err = errors.Join(err, rec.Close())
 		}
@@ -219,9 +202,9 @@ func (r *run) record(ctx context.Context) (err error) {
 	}
 	if r.use != nil {
 		pending.Next(ctx, "the answers of the client")
-		return r.use(r.writers())
+		return r.use(r.clients.writers())
 	}
-	if err := r.connect(ctx); err != nil {
+	if err := r.clients.connect(ctx); err != nil {
 		return err
 	}
 	if err := r.beginHistory(ctx); err != nil {
@@ -235,29 +218,12 @@ func (r *run) record(ctx context.Context) (err error) {
 	return r.finish(ctx, process)
 }
 
-// hang returns how long the disk of the run directory has been busy with one write.
-func (r *run) hang() time.Duration {
-	if rec := r.recorder.Load(); rec != nil {
-		return max(rec.Hang(), r.log.spool.Hang())
-	}
-	return r.log.spool.Hang()
-}
-
-// recordFailure records that the run failed, so that a later check does not judge it valid.
-func (r *run) recordFailure(rec *history.Recorder, why error) {
-	e := history.Event{Process: history.Nemesis, Kind: history.Info, F: history.Incident, Value: history.Nil,
-		Error: strictyaml.Mask("the run failed: " + why.Error())}
-	if _, err := rec.Record(e); err != nil {
-		r.log.Printf("! cannot record that the run failed: %v", err)
-	}
-}
-
 func (r *run) start(ctx context.Context) error {
 	dir, err := filepath.Abs(string(r.dir))
 	if err != nil {
 		return err
 	}
-	r.began, r.killsBefore = time.Now(), machine.MemoryKills()
+	r.began, r.journal.killsBefore = time.Now(), machine.MemoryKills()
 	r.id = runID(r.began)
 	if err := r.s.LackingOn(r.runtime); err != nil {
 		return fmt.Errorf("the %s runtime lacks faults of the scenario: %w", r.runtime.Name(), err)
@@ -280,7 +246,7 @@ func (r *run) start(ctx context.Context) error {
 		Run: r.id, Nodes: r.s.Nodes(), Services: layout.Services, Dir: dir, Keep: r.o.Keep,
 		Program: program, FaultyDisks: r.s.Nemesis.OnDisk(), DataAt: layout.Holding(r.s.Nodes()),
 		Spares: layout.Spares, Upgrades: r.s.Upgrades(r.o.Binary),
-		Report: r.incident,
+		Report: r.journal.incident,
 		Log:    r.log.Printf,
 	})
 	if err != nil {
@@ -290,7 +256,7 @@ func (r *run) start(ctx context.Context) error {
 	system, _ := r.s.Cluster.Options.(systems.Leader)
 	r.watch = observer.New(observer.Config{
 		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(), Layout: layout,
-		Stall: r.s.LivenessLimits().Stall, Absent: r.absent, Hang: r.hang, Log: r.log, Bulky: size > 0,
+		Stall: r.s.LivenessLimits().Stall, Absent: r.journal.absent, Hang: r.journal.hang, Log: r.log, Bulky: size > 0,
 		Members: r.roster.Members,
 	})
 	r.health = r.newMonitor()
@@ -314,48 +280,15 @@ func (r *run) remove(ctx context.Context) {
 	}
 }
 
-// connect prepares the system for the clients, and connects those that need time for it, so that
-// the clock of the run does not count that.
-func (r *run) connect(ctx context.Context) error {
-	pending.Next(ctx, "a node to accept the set-up of the clients")
-	if err := r.removeTraces(ctx); err != nil { // of a run that died
-		return err
-	}
-	if err := r.session.Setup(ctx, r.writers()); err != nil {
-		return err
-	}
-	r.wrote = true
-	if err := r.tryPadding(ctx); err != nil {
-		return err
-	}
-	r.runner = r.newRunner()
-	pending.Next(ctx, "the clients to start and connect")
-	r.runner.Open(ctx)
-	if i := r.unfit.Load(); i != nil {
-		return errors.New(i.What)
-	}
-	return nil
-}
-
-// writers are the members to which clients write.
-func (r *run) writers() (nodes []cluster.Node) {
-	for _, name := range r.s.Writers() {
-		if r.roster.Members().Has(name) {
-			nodes = append(nodes, r.forClients(name, nil))
-		}
-	}
-	return nodes
-}
-
 // beginHistory creates the history and starts the clock of the run at zero: the cluster is ready,
 // and the clients start next.
 func (r *run) beginHistory(ctx context.Context) error {
-	rec, err := r.createHistory(r.tested(ctx))
+	rec, err := r.journal.createHistory(r.tested(ctx))
 	if err != nil {
 		return err
 	}
-	r.tally = newTally(rec, &r.health.Service)
-	r.runner.Recorder = clientRecorder{r}
+	r.clients.tally = newTally(rec, &r.health.Service)
+	r.clients.runner.Recorder = clientRecorder{r.clients}
 	r.log.clock(rec.Now)
 	r.view.startClock(rec.Now)
 	r.watch.RecordTo(func(e history.Event) error { _, err := rec.Record(e); return err })
@@ -371,7 +304,7 @@ func runID(now time.Time) string {
 // runWorkload runs clients and faults side by side until the time is up, and then undoes every
 // fault. It returns a process number that is still free.
 func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
-	rec, env := r.recorder.Load(), r.faultEnv()
+	rec, env := r.journal.recorder.Load(), r.faultEnv()
 	stopListening := r.openControl(ctx, env)
 	defer func() { err = errors.Join(err, stopListening()) }()
 	faults := &nemesis.Nemesis{
@@ -381,10 +314,10 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	if r.s.Cluster.GuessLeader {
 		faults.Leaders = nemesis.GuessLeaders(env, r.health.Fastest)
 	}
-	if err := r.canAsk(); err != nil {
+	if err := r.clients.canAsk(); err != nil {
 		return 0, err
 	}
-	if env.Asker, err = r.newAsker(ctx); err != nil {
+	if env.Asker, err = r.clients.newAsker(ctx); err != nil {
 		return 0, err
 	}
 	pending.Next(ctx, fmt.Sprintf("the clients and faults, %v at most", r.s.Workload.Duration))
@@ -406,7 +339,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	go func() { lagging <- r.watch.WatchLags(running) }()
 	defer context.AfterFunc(ctx,
 		func() { r.log.Printf("interrupted; next: heal, final reads, check; interrupt again to stop at once") })()
-	err = r.runner.Run(clock.With(running, &r.watch.Pace))
+	err = r.clients.runner.Run(clock.With(running, &r.watch.Pace))
 	interrupted := ctx.Err() != nil && errors.Is(context.Cause(running), context.Canceled)
 	stop() // if the clients failed, the faults end too
 	pending.Next(ctx, "the faults to end")
@@ -414,65 +347,20 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	<-watched
 	<-guarded
 	err = errors.Join(err, <-struck, <-lagging)
-	if n := faults.Late(); n > 0 && !r.halted.Load() {
+	if n := faults.Late(); n > 0 && !r.journal.halted.Load() {
 		r.log.Event("▌ %d faults of the schedule did not strike, because the run ended first", n)
 	}
-	if late, open := r.runner.Lateness(); open {
+	if late, open := r.clients.runner.Lateness(); open {
 		r.log.Event("open loop: %v", late)
 	}
 	if interrupted {
-		tenth := 100 * time.Millisecond
-		when := fmt.Sprintf("after %v of %v", time.Duration(rec.Now()).Round(tenth), r.s.Workload.Duration)
-		err = errors.Join(err, r.recordInterrupt(when))
+		err = errors.Join(err, r.journal.recordInterrupt(r.journal.elapsed()))
 	}
-	return r.runner.NextProcess(), err
+	return r.clients.runner.NextProcess(), err
 }
-
-// recordInterrupt records that an interrupt ended the run early, unless it is recorded already.
-func (r *run) recordInterrupt(when string) error {
-	if r.interrupted {
-		return nil
-	}
-	r.interrupted = true
-	_, err := r.recorder.Load().Record(history.Event{
-		Process: history.Nemesis, Kind: history.Info, F: history.Interrupted, Value: history.Nil, Error: when,
-	})
-	return err
-}
-
-func (r *run) kind() workload.Kind {
-	kind, _ := workload.Find(r.s.Workload.Name) // Parse has checked the name
-	return kind
-}
-
-func (r *run) newRunner() *workload.Runner {
-	w := r.s.Workload
-	options := w.Options()
-	options.Round = r.o.Round
-	r.generator = r.kind().New(options)
-	runner := &workload.Runner{
-		Nodes: r.serving(), Readers: r.s.Readers(), Writers: r.s.Writers(),
-		Clients: w.Clients, Loop: w.Loop, Rate: w.Rate, Retry: w.Retry, Once: w.Once,
-		Timeout: w.Timeout, Attempt: w.Attempt,
-		Seed:         r.s.Seed,
-		Generator:    r.generator,
-		Model:        r.kind().Model,
-		Size:         r.size,
-		Mixed:        w.LargestValue > 0,
-		Dial:         r.dial,
-		Closed:       r.roster.Closed,
-		FirstProcess: r.s.FirstProcess(),
-	}
-	if w.Watchers {
-		runner.Watch = r.kind().Look
-	}
-	return runner
-}
-
-func (r *run) node(name string) cluster.Node { return cluster.Node{Name: name, Cluster: r.cluster} }
 
 // line returns the progress line of one second.
 func (r *run) line() string {
-	r.view.setRates(r.tally.second(), r.tally.reasons())
+	r.view.setRates(r.clients.tally.second(), r.clients.tally.reasons())
 	return r.view.now().line()
 }

@@ -34,7 +34,8 @@ func chooseRuntime(ctx context.Context, name, binary string) (r cluster.Runtime,
 		r, err := kind.New(binary)
 		if err == nil {
 			var what string
-			if what, err = usable(ctx, r); what != "" {
+			what, err = usable(ctx, r)
+			if what != "" {
 				why += ": " + what
 			}
 		}

@@ -9,21 +9,20 @@ import (
 	"schism/cluster"
 	"schism/internal/pending"
 	"schism/kubernetes"
-	"schism/nemesis"
 	"schism/scenario"
 )
 
 // removeTraces removes what clients wrote, if the database existed before the run and stays after
 // it.
-func (r *run) removeTraces(ctx context.Context) error {
-	driver, ok := r.s.Client.Options.(clients.Remover)
-	if !ok || r.s.Cluster.Kubernetes.Namespace == "" {
+func (p *clientPool) removeTraces(ctx context.Context) error {
+	driver, ok := p.s.Client.Options.(clients.Remover)
+	if !ok || p.s.Cluster.Kubernetes.Namespace == "" {
 		return nil
 	}
-	nodes := r.writers()
-	for _, name := range r.serving() { // after a failover, only another node accepts writes
-		if !slices.Contains(r.s.Writers(), name) {
-			nodes = append(nodes, r.forClients(name, nil))
+	nodes := p.writers()
+	for _, name := range p.serving() { // after a failover, only another node accepts writes
+		if !slices.Contains(p.s.Writers(), name) {
+			nodes = append(nodes, p.forClients(name, nil))
 		}
 	}
 	if err := driver.Remove(ctx, nodes); err != nil {
@@ -32,16 +31,16 @@ func (r *run) removeTraces(ctx context.Context) error {
 	return nil
 }
 
-// leave is called at the end of a run.
-func (r *run) leave(ctx context.Context) {
-	if !r.wrote {
+// leave removes the traces at the end of a run, even after an interrupt.
+func (p *clientPool) leave(ctx context.Context) {
+	if !p.wrote {
 		return
 	}
 	pending.Next(ctx, "the removal of what the clients wrote")
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.bounds.remove)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), p.bounds.remove)
 	defer cancel()
-	if err := r.removeTraces(ctx); err != nil {
-		r.log.Printf("! %v; the next run tries again", err)
+	if err := p.removeTraces(ctx); err != nil {
+		p.log.Printf("! %v; the next run tries again", err)
 	}
 }
 
@@ -63,5 +62,7 @@ func Tidy(ctx context.Context, s *scenario.Scenario) error {
 }
 
 func tidy(ctx context.Context, s *scenario.Scenario, pods cluster.Cluster) error {
-	return (&run{s: s, cluster: pods, roster: nemesis.NewRoster(s.Nodes(), s.Layout())}).removeTraces(ctx)
+	r := newRun(s, Options{})
+	r.cluster = pods
+	return r.clients.removeTraces(ctx)
 }

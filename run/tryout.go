@@ -10,7 +10,8 @@ import (
 // TryOut starts the cluster of a scenario without clients and faults. When every node is ready, it
 // calls use with the nodes to which clients write. Then it removes the cluster.
 func TryOut(ctx context.Context, s *scenario.Scenario, o Options, use func([]cluster.Node) error) error {
-	r := &run{s: s.Resolve(o.Runtime, o.Seed), o: o, bounds: usualBounds(), use: use}
+	r := newRun(s.Resolve(o.Runtime, o.Seed), o)
+	r.use = use
 	err := r.open(ctx)
 	if r.log != nil {
 		defer r.log.Close()

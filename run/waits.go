@@ -8,8 +8,8 @@ import (
 	"schism/internal/pending"
 )
 
-// watchWaits says what the work in the returned context waits for, until stop. If progress is not
-// shown, the caller's own watcher speaks for the run, as that of a suite does.
+// watchWaits reports what the work in the returned context is waiting for, until stop is called. If
+// progress is shown, it pauses the caller's own watcher, such as that of a suite.
 func watchWaits(
 	ctx context.Context, name, what string, progress io.Writer, say func(line string),
 ) (_ context.Context, stop func()) {

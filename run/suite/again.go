@@ -27,7 +27,8 @@ func repeat(ctx context.Context, all []*Entry, one func(*Entry)) {
 		}
 		first := *r
 		r.First = &first
-		if one(r); r.Err != nil && ctx.Err() != nil {
+		one(r)
+		if r.Err != nil && ctx.Err() != nil {
 			*r = first
 		}
 	}

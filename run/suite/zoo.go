@@ -184,7 +184,8 @@ func (r *ZooRow) runOwn(ctx context.Context, o run.Options, tries int) error {
 		if err != nil {
 			return err
 		}
-		if r.Found = own.Outcome.Result.AsExpected; r.Found {
+		r.Found = own.Outcome.Result.AsExpected
+		if r.Found {
 			r.Anomalies = own.Outcome.Result.Found()
 			if r.After, err = brokenAt(own.Outcome); err != nil {
 				return err
