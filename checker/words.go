@@ -244,16 +244,9 @@ func ShowTxn(v history.Value, answered bool) string {
 	}
 	words := make([]string, len(all))
 	for i, a := range all {
-		key, value := ShowKey(a.Register), ShowValue(a.Value)
-		switch {
-		case a.Kind == history.Appends:
-			words[i] = fmt.Sprintf("append %s to %s", value, key)
-		case a.Kind == history.Writes:
-			words[i] = fmt.Sprintf("write %s = %s", key, value)
-		case answered:
-			words[i] = fmt.Sprintf("read %s = %s", key, showHeld(a.Value))
-		default:
-			words[i] = "read " + key
+		words[i] = a.Kind.Words(ShowKey(a.Register), ShowValue(a.Value))
+		if a.Kind == history.Reads && answered {
+			words[i] += " = " + showHeld(a.Value)
 		}
 	}
 	return strings.Join(words, ", ")

@@ -29,6 +29,17 @@ func (k AccessKind) String() string {
 	return "r"
 }
 
+// Words returns the request of an access: "append 2 to x", "write x = 2" or "read x".
+func (k AccessKind) Words(key, value string) string {
+	switch k {
+	case Writes:
+		return "write " + key + " = " + value
+	case Appends:
+		return "append " + value + " to " + key
+	}
+	return "read " + key
+}
+
 // Access is one part of a transaction, which Elle calls a micro-operation: a read or a write of a
 // register, or an append to the list in it.
 type Access struct {
@@ -99,7 +110,8 @@ func splitAnyTxn(v Value) ([]Access, error) {
 			return nil, fmt.Errorf(`a transaction has ["r", register, value], ["w", register, value] and ["append", `+
 				`register, value], not %.100s`, Encode(p))
 		}
-		if all[i].Bare = p[1][0] != '"'; all[i].Bare {
+		all[i].Bare = p[1][0] != '"'
+		if all[i].Bare {
 			all[i].Register = Text(p[1])
 		} else if all[i].Register, err = Unquote(p[1]); err != nil {
 			return nil, fmt.Errorf("the register %w", err)

@@ -1,11 +1,13 @@
 package engine
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/checker/search"
 	"schism/history"
 )
@@ -61,20 +63,13 @@ func Explain(h *history.History, noun string, all []Key, guard *search.Guard, en
 }
 
 func (f *Finding) anomaly(h *history.History, noun string) checker.Anomaly {
-	a := checker.Anomaly{
-		Name: f.Name, Focus: f.Focus.Call, Proof: f.Proof, Faults: checker.FaultsAt(h, f.Focus),
-		Message: checker.KindOf(f.Name).Title + ": " + f.Message + ".",
-	}
+	a := proofs.Anomaly(h, f.Name, "", f.Focus, f.Ops...)
+	a.Message, a.Proof = checker.KindOf(f.Name).Title+": "+f.Message+".", f.Proof
 	if f.Suspect != nil {
 		a.Suspects = []int64{f.Suspect.Call}
 	} else if f.Name != checker.DuplicateApply { // the node that read it has not caused it
 		a.Message += belief(h, f.Focus)
 	}
-	for _, o := range f.Ops {
-		a.Ops = append(a.Ops, o.Call)
-	}
-	slices.Sort(a.Ops)
-	a.Ops = slices.Compact(a.Ops)
 	switch {
 	case a.Proof != "":
 	case len(a.Ops) == 1:
@@ -93,19 +88,10 @@ func Shorten(
 	proof []int32, limit time.Duration, proves func(part []int32, limit time.Duration) bool,
 ) []int32 {
 	end := time.Now().Add(limit)
-	for size := (len(proof) + 1) / 2; size > 0; size /= 2 {
-		for i := 0; i < len(proof); {
-			left := time.Until(end)
-			if left <= 0 {
-				return proof
-			}
-			less := slices.Concat(proof[:i], proof[min(i+size, len(proof)):])
-			if len(less) > 0 && proves(less, left) {
-				proof = less
-			} else {
-				i += size
-			}
-		}
-	}
-	return proof
+	ctx, cancel := context.WithDeadline(context.Background(), end)
+	defer cancel()
+	return proofs.Shorten(ctx, proof, func(part []int32) bool {
+		left := time.Until(end)
+		return left > 0 && proves(part, left)
+	})
 }

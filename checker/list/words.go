@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -33,12 +34,11 @@ func (k *key) showList(v *view, marked ...string) string {
 
 // showRead returns "client 7 read x = [12,19] from n1 at 20.381 s".
 func (k *key) showRead(v *view, marked ...string) string {
-	when, list := checker.ShowTime(v.op.CallTime), k.showList(v, marked...)
+	list := k.showList(v, marked...)
 	if v.op.F == history.FinalRead {
 		return fmt.Sprintf("at the end %s held %s = %s", v.op.Node, checker.ShowKey(k.name), list)
 	}
-	return fmt.Sprintf("client %v read %s = %s%s at %s", v.op.Process, checker.ShowKey(k.name), list,
-		checker.ShowPlace("from", v.op), when)
+	return fmt.Sprintf("client %v read %s = %s%s", v.op.Process, checker.ShowKey(k.name), list, proofs.Call("from", v.op))
 }
 
 // showAppend returns "client 3's append of 19 to x".
@@ -54,15 +54,8 @@ func (k *key) hadBeen(g gap) string {
 }
 
 // wasThere returns "client 3's append of 19 to x was acknowledged by n4 at 18.501 s".
-func (k *key) wasThere(g gap) string { return k.fate(g.token, k.gapWitness(g)) }
-
-func (k *key) fate(t int32, w *history.Operation) string {
-	if w.F == history.Append {
-		return fmt.Sprintf("%s was acknowledged%s at %s", k.showAppend(t), checker.ShowPlace("by", w),
-			checker.ShowTime(w.ReturnTime))
-	}
-	return fmt.Sprintf("%s was seen by client %v%s at %s", k.showAppend(t), w.Process, checker.ShowPlace("at", w),
-		checker.ShowTime(w.ReturnTime))
+func (k *key) wasThere(g gap) string {
+	return proofs.Witnessed(k.tokens[g.token].append, k.gapWitness(g))
 }
 
 func (k *key) duplicate(v *view, t int32, first, again int) *finding {
@@ -80,7 +73,7 @@ func (k *key) duplicate(v *view, t int32, first, again int) *finding {
 		f.Proof = "an operation takes effect once at most, however often its client sends it."
 	}
 	if a.Outcome == history.OK {
-		f.Message += fmt.Sprintf(", acknowledged%s at %s", checker.ShowPlace("by", a), checker.ShowTime(a.ReturnTime))
+		f.Message += ", acknowledged" + proofs.Answer("by", a)
 	} else {
 		f.Message += fmt.Sprintf(", called at %s and never answered", checker.ShowTime(a.CallTime))
 	}
@@ -104,8 +97,8 @@ func (k *key) notHeld(t int32, asked *history.Operation) *finding {
 	f := k.newFinding(checker.LostWrite, asked)
 	w := k.tokens[t].witness(asked.Call)
 	f.Ops = append(f.Ops, k.tokens[t].append, w)
-	f.Message = fmt.Sprintf("%s, but at the end none of the %d nodes that answered held it", k.fate(t, w),
-		len(k.finals))
+	f.Message = fmt.Sprintf("%s, but at the end none of the %d nodes that answered held it",
+		proofs.Witnessed(k.tokens[t].append, w), len(k.finals))
 	f.Proof = "nothing takes a token out of a list, and every node had caught up with the cluster."
 	return f
 }
@@ -115,7 +108,7 @@ func (k *key) wrongOrder(v *view, t, after int32) *finding {
 	w := k.tokens[after].witness(k.appendCall(t))
 	f.Ops = append(f.Ops, k.tokens[t].append, k.tokens[after].append, w)
 	f.Message = fmt.Sprintf("%s, with %s before %s, although %s, %s %s began", k.showRead(v, k.show(t), k.show(after)),
-		k.show(t), k.show(after), k.fate(after, w),
+		k.show(t), k.show(after), proofs.Witnessed(k.tokens[after].append, w),
 		checker.ShowGap(k.tokens[t].append.CallTime-w.ReturnTime, "before"), k.showAppend(t))
 	f.Proof = "a token stands behind every token that was in the list before its append began."
 	return f

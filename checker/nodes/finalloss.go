@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -297,21 +298,8 @@ func (r *register) seenAfter(w *history.Operation, asked int64) bool {
 func (f *finalReads) lost(
 	key string, older []State, w, by *history.Operation, proof []*history.Operation,
 ) checker.Anomaly {
-	s := older[0]
-	a := checker.Anomaly{Name: checker.LostWrite, Key: key, Focus: s.Op.Call, Ops: []int64{w.Call, by.Call, s.Op.Call},
-		Faults: checker.FaultsAt(f.h, s.Op)}
-	for _, op := range proof {
-		a.Ops = append(a.Ops, op.Call)
-	}
-	slices.Sort(a.Ops)
-	a.Ops = slices.Compact(a.Ops)
-	fate := fmt.Sprintf("%s was acknowledged%s at %s", checker.ShowWrite(w), checker.ShowPlace("by", w),
-		checker.ShowTime(w.ReturnTime))
-	if by != w {
-		fate = fmt.Sprintf("%s was seen by client %v%s at %s", checker.ShowWrite(w), by.Process, checker.ShowPlace("at", by),
-			checker.ShowTime(by.ReturnTime))
-	}
-	a.Message = fmt.Sprintf("Lost write: %s, but at the end %s.", fate, holdings(key, older))
+	a := proofs.Anomaly(f.h, checker.LostWrite, key, older[0].Op, append(slices.Clip(proof), w, by, older[0].Op)...)
+	a.Message = fmt.Sprintf("Lost write: %s, but at the end %s.", proofs.Witnessed(w, by), holdings(key, older))
 	a.Proof = "every node held a value that is older than this write, and no write of the old value was still open."
 	if len(older) < len(f.last) {
 		a.Proof = "no node held this write or a newer one: the others held a value that was never written."

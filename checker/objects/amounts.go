@@ -9,6 +9,7 @@ import (
 	"sort"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -128,7 +129,8 @@ func (k *key) wrongSum(r, base *op, least, most int64) *finding {
 	case grows && r.n < base.n:
 		return k.wentBack(r)
 	case base.ret != none || !grows:
-		if k.outOfReach(f, r, base, least, most); grows && r.n < least {
+		k.outOfReach(f, r, base, least, most)
+		if grows && r.n < least {
 			f.Name = checker.StaleRead
 		} else if grows && k.suspect(f) {
 			f.Message += ". An add may have taken effect twice"
@@ -137,8 +139,7 @@ func (k *key) wrongSum(r, base *op, least, most int64) *finding {
 		f.Name = checker.StaleRead
 		by := k.source(last)
 		f.Message = fmt.Sprintf("%s, although adds with a sum of %d had been acknowledged: the last was %s%s, %s",
-			k.describe(r), least, checker.ShowWrite(by), checker.ShowPlace("at", by),
-			checker.ShowGap(f.Focus.CallTime-by.ReturnTime, "earlier"))
+			k.describe(r), least, checker.ShowWrite(by), checker.ShowPlace("at", by), proofs.Earlier(by, f.Focus))
 		f.Proof = "a counter that only grows shows every add that was acknowledged before the read began."
 	default:
 		f.Message = fmt.Sprintf("%s, although all adds that had been called by then have a sum of %d%s",

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -61,7 +62,8 @@ func parseCounter(k *key, from *history.Operation, o *op) (bool, error) {
 	case history.Add:
 		o.kind, o.changes = counterAdd, true
 		n, err := wholeNumber(from.Input)
-		if o.n = n; err == nil && from.Outcome != history.Fail {
+		o.n = n
+		if err == nil && from.Outcome != history.Fail {
 			err = k.addToSums(n)
 		}
 		return true, err
@@ -315,7 +317,7 @@ func (k *key) tooLittle(read int32) *finding {
 		f.Ops = append(f.Ops, k.source(base))
 		f.Message += fmt.Sprintf(" since %s", k.describe(base))
 	}
-	f.Message += ": " + hadBeen(last, f.Focus)
+	f.Message += ": " + proofs.HadBeen(last, f.Focus)
 	f.Proof = "a counter that only grows shows every add that was acknowledged before the read began."
 	return f
 }
@@ -361,7 +363,7 @@ func (k *key) wentBack(r *op) *finding {
 	f := &finding{Name: checker.Reordered, Focus: k.source(r), Ops: []*history.Operation{k.source(more),
 		k.source(r)}}
 	f.Message = fmt.Sprintf("%s, although %s, %s", k.describe(r), k.describe(more),
-		checker.ShowGap(f.Focus.CallTime-k.source(more).ReturnTime, "earlier"))
+		proofs.Earlier(k.source(more), f.Focus))
 	f.Proof = "a counter that only grows never shows less than before."
 	return f
 }

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/engine"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -98,21 +99,7 @@ func (k *key) describe(o *op) string {
 		return fmt.Sprintf("%s%s was called at %s and never answered", checker.ShowWrite(s), checker.ShowPlace("to", s),
 			checker.ShowTime(s.CallTime))
 	}
-	return fmt.Sprintf("client %v %s%s at %s", s.Process, k.object.describe(k, o), checker.ShowPlace("at", s),
-		checker.ShowTime(s.CallTime))
-}
-
-// acked returns "client 3's add of 1 to x was acknowledged by n4 at 18.501 s".
-func acked(o *history.Operation) string {
-	return fmt.Sprintf("%s was acknowledged%s at %s", checker.ShowWrite(o), checker.ShowPlace("by", o),
-		checker.ShowTime(o.ReturnTime))
-}
-
-// hadBeen returns "client 3's add of 1 to x had been acknowledged by n4 1.88 s earlier", relative
-// to focus.
-func hadBeen(o, focus *history.Operation) string {
-	return fmt.Sprintf("%s had been acknowledged%s %s", checker.ShowWrite(o), checker.ShowPlace("by", o),
-		checker.ShowGap(focus.CallTime-o.ReturnTime, "earlier"))
+	return fmt.Sprintf("client %v %s%s", s.Process, k.object.describe(k, o), proofs.Call("at", s))
 }
 
 // endedBefore returns "client 7 read x = 12 at 1.000 s and ended 2 s before client 3's write x = 12

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -49,18 +50,21 @@ func refuteKV(_ context.Context, k *key) []*finding {
 		var sources []int32
 		since := int64(none)
 		for n := range lengths {
-			if looks++; n > len(get.text) {
+			looks++
+			if n > len(get.text) {
 				continue
 			}
 			for _, p := range puts[get.text[:n]] {
-				if looks++; k.ops[p].call > get.ret {
+				looks++
+				if k.ops[p].call > get.ret {
 					break
 				}
 				sources, since = append(sources, p), max(since, k.ops[p].ret)
 			}
 		}
 		for _, w := range writes[sort.Search(len(writes), func(i int) bool { return k.ops[writes[i]].call > since }):] {
-			if looks++; k.ops[w].call > get.call {
+			looks++
+			if k.ops[w].call > get.call {
 				break
 			}
 			if k.ops[w].ret < get.call && !strings.Contains(get.text, k.ops[w].text) {
@@ -80,7 +84,7 @@ func (k *key) missingText(get, write int32, sources []int32) *finding {
 		f.Ops = append(f.Ops, k.source(&k.ops[p]))
 	}
 	f.Message = fmt.Sprintf("%s, without %s, although %s", k.describe(&k.ops[get]), checker.ShowValue(w.Input),
-		hadBeen(w, f.Focus))
+		proofs.HadBeen(w, f.Focus))
 	f.Proof = "no put that this text begins with can have taken effect between that write and the read, and appends " +
 		"remove nothing."
 	return f

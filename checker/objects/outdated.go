@@ -6,6 +6,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/engine"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -85,7 +86,7 @@ func (k *key) staleValue(f *finding, focus, w *op) {
 	if !slices.Contains(f.Ops, by) {
 		f.Ops = append(f.Ops, by)
 	}
-	f.Message = fmt.Sprintf("%s, although %s", k.describe(focus), hadBeen(by, f.Focus))
+	f.Message = fmt.Sprintf("%s, although %s", k.describe(focus), proofs.HadBeen(by, f.Focus))
 }
 
 // unwritten explains a value that no operation may have written before the focus returned. later is

@@ -1,7 +1,6 @@
 package objects
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -89,26 +88,10 @@ var asTransactions = strings.NewReplacer("'s cas changed ", "'s transaction chan
 // ofRegister turns an anomaly of a single register into a finding of the group. The same operations
 // prove it.
 func (k *key) ofRegister(a checker.Anomaly) *finding {
-	f := &finding{Name: a.Name, Message: asTransactions.Replace(messageBody(a)), Proof: "register " +
-		checker.ShowKey(a.Key) + " alone, without the others, allows no order of these operations."}
+	f := &finding{Name: a.Name, Focus: k.h.Operation(a.Focus), Message: asTransactions.Replace(messageBody(a)),
+		Proof: "register " + checker.ShowKey(a.Key) + " alone, without the others, allows no order of these operations."}
 	for _, call := range a.Ops {
-		o := operationAt(k.h.Operations, call)
-		if o == nil {
-			o = operationAt(k.h.FinalReads, call)
-		}
-		if f.Ops = append(f.Ops, o); call == a.Focus {
-			f.Focus = o
-		}
+		f.Ops = append(f.Ops, k.h.Operation(call))
 	}
 	return f
-}
-
-// operationAt returns the operation that was called at an event, or nil.
-func operationAt(ops []history.Operation, call int64) *history.Operation {
-	at, there := slices.BinarySearchFunc(ops, call,
-		func(o history.Operation, call int64) int { return cmp.Compare(o.Call, call) })
-	if !there {
-		return nil
-	}
-	return &ops[at]
 }

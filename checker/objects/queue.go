@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -163,7 +164,8 @@ func (q *queueValues) violations(ordered bool) []*finding {
 	}
 	var reordered *finding
 	if ordered {
-		if reordered = q.outOfOrder(); reordered == nil {
+		reordered = q.outOfOrder()
+		if reordered == nil {
 			reordered = q.overtakenByMany()
 		}
 	}
@@ -312,7 +314,7 @@ func (q *queueValues) falselyEmptyFinding(empty int32, there []int32) *finding {
 		}
 	}
 	e := k.source(&k.ops[q.enqueue[first]])
-	f.Message = fmt.Sprintf("%s, although %s", k.describe(o), hadBeen(e, f.Focus))
+	f.Message = fmt.Sprintf("%s, although %s", k.describe(o), proofs.HadBeen(e, f.Focus))
 	if k.ops[q.enqueue[first]].unknown() {
 		f.Message = fmt.Sprintf("%s, although %s was in it", k.describe(o), k.show(first))
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 )
 
 // neverEnqueued finds the first dequeue of a value that no client had asked to enqueue by then. It
@@ -48,7 +49,8 @@ func refuteQueue(ctx context.Context, k *key) []*finding {
 	slices.SortFunc(answered, func(a, b *op) int { return cmp.Compare(a.ret, b.ret) })
 	for _, d := range answered {
 		n, in := len(dequeues[d.value]), enqueues[d.value]
-		if dequeues[d.value] = append(dequeues[d.value], d); n < len(in) && in[n].call < d.ret {
+		dequeues[d.value] = append(dequeues[d.value], d)
+		if n < len(in) && in[n].call < d.ret {
 			continue
 		}
 		f := &finding{Name: checker.DuplicateApply, Focus: k.source(d), Proof: "each enqueue is dequeued at most once."}
@@ -140,7 +142,8 @@ func (q *queueValues) lostBy(by int32, gone []int32) *finding {
 		return nil
 	}
 	f := q.goneValues(by, gone[:takers+1], q.unanswered[:takers])
-	if f.Lost = lost; lost > 1 {
+	f.Lost = lost
+	if lost > 1 {
 		f.Message += fmt.Sprintf("; %d acknowledged values are lost", lost)
 	}
 	return f
@@ -207,12 +210,12 @@ func (q *queueValues) goneValues(by int32, values, takers []int32) *finding {
 	if o.kind == queueDequeue {
 		later := k.source(&k.ops[q.enqueue[o.value]])
 		f.Name, f.Ops = checker.Reordered, append(f.Ops, later)
-		f.Message = fmt.Sprintf("%s, although %s%s, before %s began, and %s", k.describe(o), acked(first), others,
+		f.Message = fmt.Sprintf("%s, although %s%s, before %s began, and %s", k.describe(o), proofs.Acknowledged(first), others,
 			checker.ShowWrite(later), shows)
 		f.Proof = cmp.Or(f.Proof, firstInFirstOut)
 		return f
 	}
-	f.Message = fmt.Sprintf("%s%s, but %s %s, and %s", acked(first), others,
+	f.Message = fmt.Sprintf("%s%s, but %s %s, and %s", proofs.Acknowledged(first), others,
 		checker.ShowGap(f.Focus.CallTime-first.ReturnTime, "later"), k.describe(o), shows)
 	f.Proof = cmp.Or(f.Proof, emptyWithout)
 	return f

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -54,6 +55,6 @@ func (q *queueValues) overtaken(x, y int32) *finding {
 			checker.ShowGap(dx.CallTime-f.Focus.ReturnTime, "later"))
 	}
 	f.Message = fmt.Sprintf("%s, before %s, %s, although %s, %s %s began", k.describe(&k.ops[dy]), k.show(x), fate,
-		acked(first), checker.ShowGap(second.CallTime-first.ReturnTime, "before"), checker.ShowWrite(second))
+		proofs.Acknowledged(first), checker.ShowGap(second.CallTime-first.ReturnTime, "before"), checker.ShowWrite(second))
 	return f
 }

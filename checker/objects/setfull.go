@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/engine"
+	"schism/checker/internal/proofs"
 	"schism/checker/nodes"
 	"schism/history"
 )
@@ -58,7 +59,8 @@ type setFullKey struct {
 
 // Decide implements engine.Key.
 func (s *setFullKey) Decide(context.Context) {
-	if s.Why = s.key.unsupported; s.Why != "" {
+	s.Why = s.key.unsupported
+	if s.Why != "" {
 		return
 	}
 	s.decided(checker.Valid, s.key.setFull(s.figures))
@@ -206,7 +208,7 @@ func (k *key) lostElement(l *elementReads) *finding {
 	f := &finding{Name: checker.LostWrite, Focus: k.source(l.absent)}
 	known := k.source(l.known)
 	f.Ops = []*history.Operation{known, f.Focus}
-	fate := acked(known)
+	fate := proofs.Acknowledged(known)
 	if l.known.kind == setRead {
 		add := k.source(&k.ops[l.add])
 		f.Ops = append(f.Ops, add)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/checker/nodes"
 	"schism/history"
 )
@@ -74,7 +75,7 @@ func (k *key) pair(name string, p [2]int32) *finding {
 func (l *layers) lostWrite(p [2]int32) *finding {
 	k := l.key
 	f := k.pair(checker.LostWrite, p)
-	f.Message = fmt.Sprintf("%s, but %s %s, and no later read showed it", acked(f.Ops[1]),
+	f.Message = fmt.Sprintf("%s, but %s %s, and no later read showed it", proofs.Acknowledged(f.Ops[1]),
 		checker.ShowGap(f.Focus.CallTime-f.Ops[1].ReturnTime, "later"), k.describe(&k.ops[p[0]]))
 	if k.final.Majority {
 		f.Message += ", and no node held it at the end"
@@ -87,7 +88,7 @@ func (l *layers) staleRead(p [2]int32) *finding {
 	k := l.key
 	f := k.pair(checker.StaleRead, p)
 	f.Message = fmt.Sprintf("%s, without %s, although %s", k.describe(&k.ops[p[0]]), k.show(k.ops[p[1]].value),
-		hadBeen(f.Ops[1], f.Focus))
+		proofs.HadBeen(f.Ops[1], f.Focus))
 	f.Proof = "a read must show every element that was acknowledged before it began, whatever the other operations did."
 	return f
 }
@@ -96,8 +97,7 @@ func (l *layers) wentBack(p [2]int32) *finding {
 	k := l.key
 	f := k.pair(checker.Reordered, p)
 	f.Message = fmt.Sprintf("%s, without %s, although %s and ended %s", k.describe(&k.ops[p[0]]),
-		k.show(firstMissing(k.ops[p[1]].list, k.ops[p[0]].list)), k.describe(&k.ops[p[1]]),
-		checker.ShowGap(f.Focus.CallTime-f.Ops[1].ReturnTime, "earlier"))
+		k.show(firstMissing(k.ops[p[1]].list, k.ops[p[0]].list)), k.describe(&k.ops[p[1]]), proofs.Earlier(f.Ops[1], f.Focus))
 	f.Proof = "a set that only grows never shows less than before."
 	return f
 }
@@ -129,7 +129,7 @@ func (l *layers) overtaken(p [2]int32) *finding {
 	f.Ops = []*history.Operation{late, early, f.Focus}
 	f.Message = fmt.Sprintf("%s, with %s but without %s, although %s, %s %s began", k.describe(read),
 		k.show(k.ops[p[0]].value), k.show(k.ops[p[1]].value),
-		acked(early), checker.ShowGap(late.CallTime-early.ReturnTime, "before"), checker.ShowWrite(late))
+		proofs.Acknowledged(early), checker.ShowGap(late.CallTime-early.ReturnTime, "before"), checker.ShowWrite(late))
 	f.Proof = "a set that shows an element also shows every element that was there before its add began."
 	return f
 }
@@ -275,7 +275,7 @@ func (k *key) notHeld(held map[int32]bool, found []*finding) []*finding {
 		w := k.source(o)
 		return append(withoutStale(found), &finding{
 			Name: checker.LostWrite, Focus: asked, Ops: []*history.Operation{w, asked},
-			Message: fmt.Sprintf("%s, but at the end none of the %s that answered held it", acked(w),
+			Message: fmt.Sprintf("%s, but at the end none of the %s that answered held it", proofs.Acknowledged(w),
 				checker.ShowCount(len(k.final.States), "node")),
 			Proof: "elements never disappear from a set that only grows, and every node had caught up with the cluster.",
 		})

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/engine"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -120,7 +121,8 @@ func parseRow(v history.Value) (int32, error) {
 
 func parseTable(_ *key, from *history.Operation, o *op) (keep bool, err error) {
 	kind := slices.Index([]string{history.Scan, history.Insert, history.Delete}, from.F)
-	if o.kind, o.changes = int8(kind), from.F != history.Scan; kind < 0 {
+	o.kind, o.changes = int8(kind), from.F != history.Scan
+	if kind < 0 {
 		return false, fmt.Errorf("a table supports only insert, delete and scan, not %q", from.F)
 	}
 	if o.changes {
@@ -131,7 +133,8 @@ func parseTable(_ *key, from *history.Operation, o *op) (keep bool, err error) {
 	if err != nil || from.Outcome != history.OK {
 		return false, err
 	}
-	if o.value, err = parseRow(history.Int(first)); err != nil {
+	o.value, err = parseRow(history.Int(first))
+	if err != nil {
 		return false, err
 	}
 	rows, err := history.SplitList(from.Output)
@@ -214,7 +217,7 @@ func (k *key) checkShownRow(scan *op, row int32, l *rowLife, found *engine.Findi
 	for _, d := range l.deletes {
 		if len(l.inserts) == 1 && l.inserts[0].ret < d.call && d.ret < scan.call {
 			found.Add(checker.Resurrected, "the row was inserted only once, and deleted after that.",
-				func() string { return got() + ", although " + hadBeen(k.source(d), s) },
+				func() string { return got() + ", although " + proofs.HadBeen(k.source(d), s) },
 				s, k.source(l.inserts[0]), k.source(d))
 		}
 	}
@@ -230,6 +233,6 @@ func (k *key) checkMissingRow(scan *op, l *rowLife, found *engine.Findings) {
 	}
 	found.Add(name, "no delete of this row had begun when the scan ended.", func() string {
 		return fmt.Sprintf("%s did not return the row %d, although %s", engine.ShowAt(s), l.inserts[0].value,
-			hadBeen(insert, s))
+			proofs.HadBeen(insert, s))
 	}, s, insert)
 }

@@ -87,7 +87,7 @@ func (k *key) ofTransactions(a checker.Anomaly) *finding {
 	f := &finding{Name: a.Name, Message: messageBody(a), Proof: a.Proof}
 	var ats []int32
 	for _, call := range a.Ops {
-		f.Ops = append(f.Ops, operationAt(k.h.Operations, call))
+		f.Ops = append(f.Ops, k.h.Operation(call))
 		if at := k.opCalledAt(call); at != none { // it did not fail
 			ats = append(ats, at)
 		}
@@ -100,7 +100,8 @@ func (k *key) ofTransactions(a checker.Anomaly) *finding {
 	focus := k.lastAnswer(ats)
 	f.Focus = k.source(focus)
 	simple := *f
-	if simple.Proof = ""; k.outdated(&simple, focus, ats) {
+	simple.Proof = ""
+	if k.outdated(&simple, focus, ats) {
 		return &simple
 	}
 	k.suspectOpenWrite(f, focus, ats)

@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/engine"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -28,7 +29,7 @@ func (f *finding) toEngine() *engine.Finding {
 	case checker.DirtyRead:
 		out.Message = k.showAnswer(f.focus) + ", " + f.whyDirty(out)
 	case checker.StaleRead:
-		out.Message = k.showAnswer(f.focus) + ", although " + f.hadBeen() + f.whyOlder()
+		out.Message = k.showAnswer(f.focus) + ", although " + proofs.HadBeen(k.source(f.with), out.Focus) + f.whyOlder()
 	case checker.LostWrite:
 		out.Message = f.loss()
 	case checker.Reordered:
@@ -47,19 +48,17 @@ func (f *finding) toEngine() *engine.Finding {
 func (k *key) showAnswer(at int32) string {
 	o := k.source(at)
 	v, _ := k.shownValue(at)
-	when := " at " + checker.ShowTime(o.CallTime)
 	switch k.ops[at].kind {
 	case write:
-		return fmt.Sprintf("client %v wrote %s = %s%s%s", o.Process, k.name, checker.ShowValue(o.Input),
-			checker.ShowPlace("at", o), when)
+		return fmt.Sprintf("client %v wrote %s = %s%s", o.Process, k.name, checker.ShowValue(o.Input), proofs.Call("at", o))
 	case cas:
 		_, to, _ := history.SplitPair(o.Input)
-		return fmt.Sprintf("client %v's cas changed %s from %s to %s%s%s", o.Process, k.name, v, checker.ShowValue(to),
-			checker.ShowPlace("at", o), when)
+		return fmt.Sprintf("client %v's cas changed %s from %s to %s%s", o.Process, k.name, v, checker.ShowValue(to),
+			proofs.Call("at", o))
 	case mismatch:
-		return fmt.Sprintf("client %v's cas found %s = %s%s%s", o.Process, k.name, v, checker.ShowPlace("at", o), when)
+		return fmt.Sprintf("client %v's cas found %s = %s%s", o.Process, k.name, v, proofs.Call("at", o))
 	}
-	return fmt.Sprintf("client %v read %s = %s%s%s", o.Process, k.name, v, checker.ShowPlace("from", o), when)
+	return fmt.Sprintf("client %v read %s = %s%s", o.Process, k.name, v, proofs.Call("from", o))
 }
 
 // shownValue returns the text of the value that an operation saw.
@@ -75,14 +74,6 @@ func (k *key) shownValue(at int32) (string, bool) {
 		return checker.ShowValue(from), true
 	}
 	return "", false
-}
-
-// hadBeen returns "client 3's write x = 19 had been acknowledged by n4 1.88 s earlier".
-func (f *finding) hadBeen() string {
-	w := f.key.source(f.with)
-	return fmt.Sprintf("%s had been acknowledged%s %s",
-		checker.ShowWrite(w), checker.ShowPlace("by", w), checker.ShowGap(f.key.source(f.focus).CallTime-w.ReturnTime,
-			"earlier"))
 }
 
 // whyOlder says that the value of the focus is older than the newer write, if the two writes
@@ -114,16 +105,14 @@ func (f *finding) showComeback() string {
 func (f *finding) hadSeen() string {
 	o := f.key.source(f.with)
 	v, _ := f.key.shownValue(f.with)
-	return fmt.Sprintf("client %v had seen the newer %s = %s%s, %s",
-		o.Process, f.key.name, v, checker.ShowPlace("at", o), checker.ShowGap(f.key.source(f.focus).CallTime-o.ReturnTime,
-			"earlier"))
+	return fmt.Sprintf("client %v had seen the newer %s = %s%s, %s", o.Process, f.key.name, v, checker.ShowPlace("at", o),
+		proofs.Earlier(o, f.key.source(f.focus)))
 }
 
 func (f *finding) loss() string {
 	w, r := f.key.source(f.with), f.key.source(f.focus)
-	text := fmt.Sprintf("%s was acknowledged%s at %s, but %s %s",
-		checker.ShowWrite(w), checker.ShowPlace("by", w), checker.ShowTime(w.ReturnTime),
-		checker.ShowGap(r.CallTime-w.ReturnTime, "later"), f.key.showAnswer(f.focus)) + f.whyOlder()
+	text := fmt.Sprintf("%s, but %s %s", proofs.Acknowledged(w), checker.ShowGap(r.CallTime-w.ReturnTime, "later"),
+		f.key.showAnswer(f.focus)) + f.whyOlder()
 	if f.stale.vanished && w.F != history.Delete {
 		text += ", no later read showed it, and no node held it at the end"
 	}

@@ -176,16 +176,12 @@ func (o proofOp) words() string {
 func (o proofOp) transaction() string {
 	var words []string
 	for _, a := range o.accesses() {
-		switch v := o.shownValue(a.Value); {
-		case a.Kind == history.Appends:
-			words = append(words, "append "+v+" to "+name(a.Register))
-		case a.Kind == history.Writes:
-			words = append(words, "write "+name(a.Register)+" = "+v)
-		case o.Outcome == history.OK:
-			words = append(words, "read "+name(a.Register)+" → "+v)
-		default:
-			words = append(words, "read "+name(a.Register))
+		v := o.shownValue(a.Value)
+		text := a.Kind.Words(name(a.Register), v)
+		if a.Kind == history.Reads && o.Outcome == history.OK {
+			text += " → " + v
 		}
+		words = append(words, text)
 	}
 	return strings.Join(words, ", ")
 }

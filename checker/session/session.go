@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -87,14 +88,7 @@ func anomalies(h *history.History, k *checker.Key, found []*finding) []checker.A
 		if slices.ContainsFunc(all, func(a checker.Anomaly) bool { return a.Name == f.name }) {
 			continue
 		}
-		a := checker.Anomaly{Name: f.name, Key: k.Name, Focus: f.focus.Call, Faults: checker.FaultsAt(h, f.focus)}
-		for _, o := range append([]*history.Operation{f.focus, f.before}, f.proof...) {
-			if o != nil {
-				a.Ops = append(a.Ops, o.Call)
-			}
-		}
-		slices.Sort(a.Ops)
-		a.Ops = slices.Compact(a.Ops)
+		a := proofs.Anomaly(h, f.name, k.Name, f.focus, append(f.proof, f.focus, f.before)...)
 		a.Message, a.Proof = f.message(k.Name), f.reason(k.Name)
 		all = append(all, a)
 	}

@@ -5,35 +5,37 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
 // message describes the finding in one sentence.
 func (f *finding) message(key string) string {
 	title := checker.KindOf(f.name).Title
-	text := fmt.Sprintf("%s: client %v read %s = %s%s at %s", title, f.focus.Process, checker.ShowKey(key), f.saw,
-		checker.ShowPlace("from", f.focus), checker.ShowTime(f.focus.CallTime))
+	text := fmt.Sprintf("%s: client %v read %s = %s%s", title, f.focus.Process, checker.ShowKey(key), f.saw,
+		proofs.Call("from", f.focus))
 	if f.focus.F == history.CAS {
-		text = fmt.Sprintf("%s: client %v's cas found %s = %s%s at %s", title, f.focus.Process, checker.ShowKey(key), f.saw,
-			checker.ShowPlace("at", f.focus), checker.ShowTime(f.focus.CallTime))
+		text = fmt.Sprintf("%s: client %v's cas found %s = %s%s", title, f.focus.Process, checker.ShowKey(key), f.saw,
+			proofs.Call("at", f.focus))
 	}
 	switch {
 	case f.missed && f.saw != "":
-		return fmt.Sprintf("%s, although its own cas had no longer found %s, %s.", text, f.saw, earlier(f.before, f.focus))
+		return fmt.Sprintf("%s, although its own cas had no longer found %s, %s.", text, f.saw,
+			proofs.Earlier(f.before, f.focus))
 	case f.missed:
-		return fmt.Sprintf("%s: client %v's cas did not find %s = %s%s at %s, although that was its newest value, and "+
+		return fmt.Sprintf("%s: client %v's cas did not find %s = %s%s, although that was its newest value, and "+
 			"no write of a newer one had begun.", title, f.focus.Process, checker.ShowKey(key), f.known,
-			checker.ShowPlace("at", f.focus), checker.ShowTime(f.focus.CallTime))
+			proofs.Call("at", f.focus))
 	}
 	switch f.name {
 	case checker.DirtyRead:
 		return text + ", although no write that could explain this had begun by then."
 	case checker.ReadYourWrites:
 		return fmt.Sprintf("%s, although its own write of %s had been acknowledged%s %s.", text, f.known,
-			checker.ShowPlace("by", f.before), earlier(f.before, f.focus))
+			checker.ShowPlace("by", f.before), proofs.Earlier(f.before, f.focus))
 	case checker.MonotonicReads:
 		return fmt.Sprintf("%s, although it had itself read %s%s, %s.", text, f.known, checker.ShowPlace("from", f.before),
-			earlier(f.before, f.focus))
+			proofs.Earlier(f.before, f.focus))
 	case checker.MonotonicWrites:
 		return fmt.Sprintf("%s, although client %v wrote %s after %s, and the list does not show %s before %s.", text,
 			f.before.Process, f.later(), f.known, f.known, f.later())
@@ -44,10 +46,6 @@ func (f *finding) message(key string) string {
 
 // later is the value of a list that must stand behind known.
 func (f *finding) later() string { return checker.ShowValue(f.proof[0].Input) }
-
-func earlier(before, after *history.Operation) string {
-	return checker.ShowGap(after.CallTime-before.ReturnTime, "earlier")
-}
 
 // reason says why no order of the versions explains the finding.
 func (f *finding) reason(key string) string {

@@ -14,10 +14,10 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -133,20 +133,17 @@ func (l Limits) String() string {
 
 func (l Limits) anomaly(h *history.History, k *checker.Key, worst *staleRead) checker.Anomaly {
 	r, w := worst.op, worst.missed
-	ops := []int64{w.Call, r.Call}
+	ops := []*history.Operation{w, r}
 	if worst.by != nil {
-		ops = append(ops, worst.by.Call, worst.writer.Call)
+		ops = append(ops, worst.by, worst.writer)
 	}
-	slices.Sort(ops)
-	return checker.Anomaly{
-		Name: checker.StaleRead, Key: k.Name, Focus: r.Call, Ops: slices.Compact(ops), Faults: checker.FaultsAt(h, r),
-		Message: fmt.Sprintf("Stale read: client %v read %s%s at %s and got a value that was %s and %s old, although the "+
-			"limit is %s.",
-			r.Process, checker.ShowKey(k.Name), checker.ShowPlace("from", r), checker.ShowTime(r.CallTime),
-			checker.ShowSpan(worst.time), versions(worst.versions), l),
-		Proof: fmt.Sprintf("%s is newer than the value that was read, and had been acknowledged%s %s the read began.",
-			checker.ShowWrite(w), checker.ShowPlace("by", w), checker.ShowGap(r.CallTime-w.ReturnTime, "before")),
-	}
+	a := proofs.Anomaly(h, checker.StaleRead, k.Name, r, ops...)
+	a.Message = fmt.Sprintf("Stale read: client %v read %s%s and got a value that was %s and %s old, although the "+
+		"limit is %s.", r.Process, checker.ShowKey(k.Name), proofs.Call("from", r), checker.ShowSpan(worst.time),
+		versions(worst.versions), l)
+	a.Proof = fmt.Sprintf("%s is newer than the value that was read, and had been acknowledged%s %s the read began.",
+		checker.ShowWrite(w), checker.ShowPlace("by", w), checker.ShowGap(r.CallTime-w.ReturnTime, "before"))
+	return a
 }
 
 func (c Checker) sentence(check checker.Check, m measured) string {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -18,14 +19,11 @@ type listReporter struct {
 // newAnomaly starts an anomaly. focus is the transaction that broke the promise; the others are
 // needed for the proof.
 func newAnomaly(h *history.History, name, key string, focus int32, others ...int32) checker.Anomaly {
-	a := checker.Anomaly{Name: name, Key: key, Focus: h.Operations[focus].Call, Faults: checker.FaultsAt(h,
-		&h.Operations[focus])}
-	for _, t := range append(others, focus) {
-		a.Ops = append(a.Ops, h.Operations[t].Call)
+	ops := []*history.Operation{&h.Operations[focus]}
+	for _, t := range others {
+		ops = append(ops, &h.Operations[t])
 	}
-	slices.Sort(a.Ops)
-	a.Ops = slices.Compact(a.Ops)
-	return a
+	return proofs.Anomaly(h, name, key, ops[0], ops...)
 }
 
 // anomaly describes a finding on one key.

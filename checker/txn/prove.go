@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -70,21 +71,12 @@ func (r *record) shrink(ctx context.Context, txns []int32, invalid func([]int32)
 	txns = r.withWriters(txns)
 	for !invalid(txns) {
 		n := len(txns)
-		if txns = r.withNeighbors(txns); len(txns) == n || ctx.Err() != nil {
+		txns = r.withNeighbors(txns)
+		if len(txns) == n || ctx.Err() != nil {
 			return nil
 		}
 	}
-	for size := (len(txns) + 1) / 2; size > 0; size /= 2 {
-		for from := 0; from < len(txns) && ctx.Err() == nil; {
-			less := slices.Delete(slices.Clone(txns), from, min(from+size, len(txns)))
-			if invalid(less) {
-				txns = less
-			} else {
-				from += size
-			}
-		}
-	}
-	return txns
+	return proofs.Shorten(ctx, txns, invalid)
 }
 
 // withWriters adds the writer of each version that the transactions read. The result is sorted.

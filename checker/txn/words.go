@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 )
 
 // show formats a value for users. Of a long list it shows the end, because a list grows there.
@@ -31,13 +32,11 @@ func (r *record) keyOf(s int32) string { return checker.ShowKey(r.keys[r.steps[s
 
 // describeStep returns "append 2 to x", "read x = [1]", "write x = 2".
 func (r *record) describeStep(s int32) string {
-	switch r.steps[s].action {
-	case reads:
-		return "read " + r.keyOf(s) + " = " + r.show(s)
-	case appends:
-		return "append " + r.show(s) + " to " + r.keyOf(s)
+	text := r.steps[s].action.Words(r.keyOf(s), r.show(s))
+	if r.steps[s].action == reads {
+		text += " = " + r.show(s)
 	}
-	return "write " + r.keyOf(s) + " = " + r.show(s)
+	return text
 }
 
 // did returns the same in the past tense.
@@ -69,15 +68,13 @@ func (r *record) describeTxn(t int32, describe func(s int32) string) string {
 // nameTxn returns "client 3's transaction at 1.000 s".
 func (r *record) nameTxn(t int32) string {
 	o := &r.ops[t]
-	return fmt.Sprintf("client %v's transaction%s at %s", o.Process, checker.ShowPlace("on", o),
-		checker.ShowTime(o.CallTime))
+	return fmt.Sprintf("client %v's transaction%s", o.Process, proofs.Call("on", o))
 }
 
 // describeRead returns "client 7 read x = [1,2] in its transaction on n1 at 2.000 s".
 func (r *record) describeRead(s int32) string {
 	o := r.op(s)
-	return fmt.Sprintf("client %v %s in its transaction%s at %s", o.Process, r.did(s), checker.ShowPlace("on", o),
-		checker.ShowTime(o.CallTime))
+	return fmt.Sprintf("client %v %s in its transaction%s", o.Process, r.did(s), proofs.Call("on", o))
 }
 
 // names gives the transactions of a message short names: T1, T2.

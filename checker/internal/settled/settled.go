@@ -15,6 +15,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/engine"
+	"schism/checker/internal/proofs"
 	"schism/checker/txn"
 	"schism/history"
 )
@@ -80,8 +81,11 @@ func (p Promise) Check(ctx context.Context, h *history.History) checker.Check {
 			l[name].judgeValues(&found)
 		}
 		for _, f := range found {
-			if keys[f.Name]++; keys[f.Name] == 1 {
-				first = append(first, anomaly(h, name, f))
+			keys[f.Name]++
+			if keys[f.Name] == 1 {
+				a := proofs.Anomaly(h, f.Name, name, f.Focus, f.Ops...)
+				a.Message, a.Proof = checker.KindOf(f.Name).Title+": "+f.Message+".", f.Proof
+				first = append(first, a)
 			}
 		}
 	}
@@ -103,17 +107,6 @@ func (p Promise) Check(ctx context.Context, h *history.History) checker.Check {
 		}
 	}
 	return check
-}
-
-func anomaly(h *history.History, key string, f *engine.Finding) checker.Anomaly {
-	a := checker.Anomaly{Name: f.Name, Key: key, Focus: f.Focus.Call, Faults: checker.FaultsAt(h, f.Focus),
-		Message: checker.KindOf(f.Name).Title + ": " + f.Message + ".", Proof: f.Proof}
-	for _, o := range f.Ops {
-		a.Ops = append(a.Ops, o.Call)
-	}
-	slices.Sort(a.Ops)
-	a.Ops = slices.Compact(a.Ops)
-	return a
 }
 
 // lastOfNodes returns the last of some reads at each node, in the order of their calls.
@@ -229,8 +222,8 @@ func (k *key) judgeLast(ended, rows bool) (found engine.Findings) {
 
 // showRead returns "client 3 read x = [1] at n1 at 2.031 s".
 func (k *key) showRead(r step) string {
-	return fmt.Sprintf("client %v read %s = %s%s at %s", r.op.Process, checker.ShowKey(k.name),
-		checker.ShowValue(r.value), checker.ShowPlace("at", r.op), checker.ShowTime(r.op.CallTime))
+	return fmt.Sprintf("client %v read %s = %s%s", r.op.Process, checker.ShowKey(k.name), checker.ShowValue(r.value),
+		proofs.Call("at", r.op))
 }
 
 // showLack says that a final read lacks a write. other is a read that does not, if there is one.
