@@ -58,39 +58,26 @@ type view struct {
 	isPrefix bool          // list is a prefix of the longest read
 }
 
-// split groups the operations of a history by key.
-func split(h *history.History) []*key {
-	byName := make(map[string]*key)
-	var keys []*key
-	for i := range h.Operations {
-		o := &h.Operations[i]
-		k := byName[o.Key]
-		if k == nil {
-			k = &key{name: o.Key, ids: make(map[string]int32)}
-			byName[o.Key] = k
-			keys = append(keys, k)
-		}
+// newKey reads the operations on one key, and its final states.
+func newKey(of *checker.Key, end nodes.End) *key {
+	k := &key{name: of.Name, ids: make(map[string]int32)}
+	for _, o := range of.Ops {
 		k.add(o)
 	}
-	fillWhole(h, byName)
-	end := nodes.EndOf(h)
-	for _, k := range keys {
-		if k.notJudged != "" {
-			continue // the final states come from after the beginning
-		}
-		k.endKnown = end.Majority
-		for _, s := range end.States {
-			k.finals = append(k.finals, &view{op: s.Op, text: history.Canonical(s.State[k.name])})
-		}
+	k.fillWhole(of.Ops)
+	if k.notJudged != "" {
+		return k // the final states come from after the beginning
 	}
-	return keys
+	k.endKnown = end.Majority
+	for _, s := range end.States {
+		k.finals = append(k.finals, &view{op: s.Op, text: history.Canonical(s.State[k.name])})
+	}
+	return k
 }
 
-// fillWhole collects all operations of the keys on which a token is appended twice.
-func fillWhole(h *history.History, byName map[string]*key) {
-	for i := range h.Operations {
-		o := &h.Operations[i]
-		k := byName[o.Key]
+// fillWhole collects all operations of a key on which a token is appended twice.
+func (k *key) fillWhole(ops []*history.Operation) {
+	for _, o := range ops {
 		switch w := k.whole; {
 		case w == nil:
 		case o.F == history.Read && o.Outcome == history.OK:

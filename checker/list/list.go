@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/engine"
+	"schism/checker/nodes"
 	"schism/history"
 )
 
@@ -44,9 +45,10 @@ func (Checker) Name() string { return "linearizable" }
 func (c Checker) Check(ctx context.Context, h *history.History) checker.Check {
 	return engine.Check(ctx, c.Limits, h, "list", func(h *history.History) []engine.Key {
 		var all []engine.Key
-		for _, k := range split(h) {
-			j := &judgement{key: k}
-			j.Name, j.Operations = k.name, k.total
+		end := nodes.EndOf(h)
+		for _, k := range checker.Keys(h) {
+			j := &judgement{key: newKey(k, end)}
+			j.Name, j.Operations = k.Name, len(k.Ops)
 			all = append(all, j)
 		}
 		return all
@@ -64,7 +66,8 @@ type judgement struct {
 func (j *judgement) Decide(context.Context) {
 	k := j.key
 	j.found = k.judge()
-	switch j.Why = k.notJudged; {
+	j.Why = k.notJudged
+	switch {
 	case len(j.found) > 0:
 		j.Verdict, j.Why = checker.Invalid, ""
 	case j.Why == "":

@@ -1,11 +1,11 @@
 package staleness
 
 import (
-	"encoding/json"
 	"fmt"
 	"math"
 
 	"schism/checker"
+	"schism/checker/internal/align"
 	"schism/history"
 )
 
@@ -16,7 +16,6 @@ const behind = math.MaxInt64
 func lists(k *checker.Key) (*timeline, string) {
 	appended := make(map[string]bool)
 	var all, reads []*history.Operation
-	long := longest{text: []byte("[]")}
 	for _, o := range k.Ops {
 		switch {
 		case o.F != history.Append && o.F != history.Read:
@@ -33,82 +32,41 @@ func lists(k *checker.Key) (*timeline, string) {
 			all = append(all, o)
 		default:
 			reads = append(reads, o)
-			if text := listText(o); len(text) > len(long.text) {
-				long.text = text
-			}
 		}
 	}
-	if err := long.read(); err != nil {
+	longest, err := align.Find(k.Ops)
+	if err != nil {
 		return nil, err.Error()
 	}
 	l := new(timeline)
 	for _, o := range all {
-		l.writes = append(l.writes, write{long.place(history.Text(o.Input)), o})
+		l.writes = append(l.writes, write{placeIn(longest, history.Text(o.Input)), o})
 	}
 	for _, o := range reads {
-		upTo, err := long.upTo(listText(o))
+		r, err := longest.Align(o)
 		if err != nil {
-			return nil, fmt.Sprintf("event %d: %v", o.Call, err)
+			return nil, err.Error()
 		}
-		l.reads = append(l.reads, seen{upTo: upTo, op: o})
+		l.reads = append(l.reads, seen{upTo: lastPlaceIn(longest, r), op: o})
 	}
 	return l, ""
 }
 
-// listText is the canonical text of a list. nil is an empty list.
-func listText(o *history.Operation) []byte {
-	if history.IsNil(o.Output) {
-		return []byte("[]")
-	}
-	return history.Canonical(o.Output)
-}
-
-// longest is the longest list that was read, with the index of each value.
-type longest struct {
-	checker.Longest
-	text   []byte
-	places map[string]int64
-}
-
-func (l *longest) read() error {
-	parts, err := elements(l.text)
-	if err != nil {
-		return err
-	}
-	l.places = make(map[string]int64, len(parts))
-	l.Reset(l.text)
-	for i, p := range parts {
-		if _, again := l.places[string(p)]; !again {
-			l.places[string(p)] = int64(i)
-		}
-		l.Add(len(p))
-	}
-	return nil
-}
-
-func elements(text []byte) (parts []json.RawMessage, err error) {
-	if err := json.Unmarshal(text, &parts); err != nil {
-		return nil, fmt.Errorf("%s is not a list", checker.ShowValue(text))
-	}
-	return parts, nil
-}
-
-func (l *longest) place(text string) int64 {
-	if at, ok := l.places[text]; ok {
-		return at
+func placeIn(longest *align.Longest, value string) int64 {
+	if at, there := longest.Index(value); there {
+		return int64(at)
 	}
 	return behind
 }
 
-// upTo returns the last place with a value that the list shows, and -1 for an empty list.
-func (l *longest) upTo(list []byte) (int64, error) {
-	if n, is := l.Begins(list); is {
-		return int64(n - 1), nil
+// lastPlaceIn returns the last place with a value that a read shows, and -1 for an empty list.
+func lastPlaceIn(longest *align.Longest, r *align.Read) int64 {
+	if r.Prefix {
+		return int64(len(r.Values) - 1)
 	}
-	parts, err := elements(list)
 	last := int64(-1)
-	for _, p := range parts {
-		last = max(last, l.place(string(p)))
+	for _, value := range r.Values {
+		last = max(last, placeIn(longest, value))
 	}
-	return last, err
+	return last
 }
