@@ -22,6 +22,8 @@ type Result struct {
 	Worth      []Worth   `json:"worth"`               // the conditions that make the run meaningful
 	Basis      *Basis    `json:"basis,omitempty"`     // nil for a bare history without faults
 	Effects    []Effect  `json:"effects,omitempty"`
+	// IncidentKinds says for each of Incidents what kind it is, such as history.NoService.
+	IncidentKinds []string `json:"incident_kinds,omitempty"`
 	// Settle is a command that can decide an undecided result, if there is one.
 	Settle   string   `json:"settle,omitempty"`
 	Stats    Stats    `json:"stats"`
@@ -49,7 +51,21 @@ type Worth struct {
 	What  string `json:"what"` // "links were silent during partition n1 n2 | n3 n4 n5"
 	Holds bool   `json:"holds"`
 	Seen  string `json:"seen"` // "12 of 12"
+
+	// The other fields are for programs, and are empty if the condition holds.
+	Code   history.Code `json:"code,omitempty"`   // why it does not hold; not every reason has a code
+	Fault  string       `json:"fault,omitempty"`  // the kind of the fault that had no effect, or did not end
+	Bypass string       `json:"bypass,omitempty"` // see history.Fault
 }
+
+// The codes that a Worth can have besides those of the history.
+const (
+	CodeNoSuccess    history.Code = "no-success"     // no operation of some kind succeeded
+	CodeNotAllStruck history.Code = "not-all-struck" // fewer faults of some kind struck than were ordered
+)
+
+// Unmet returns the line of Result.Why for a condition that does not hold.
+func (w Worth) Unmet() string { return fmt.Sprintf("not met: %s (seen: %s)", w.What, w.Seen) }
 
 // Stats are counts over the history.
 type Stats struct {

@@ -40,7 +40,22 @@ type Fault struct {
 	// (FaultHealed), according to a measurement. Proof describes the measurement.
 	Bit   *bool  `json:"bit,omitempty"`
 	Proof string `json:"proof,omitempty"`
+	// Code tells programs why a step had no effect. It is empty if only Proof says that.
+	Code Code `json:"code,omitempty"`
+	// Bypass describes the way that the traffic took, if Code is CodeBypassed.
+	Bypass string `json:"bypass,omitempty"`
 }
+
+// Code is a reason that programs can compare. The sentence beside it may be reworded at any time.
+type Code string
+
+// The reasons why a step had no effect.
+const (
+	CodeWaited       Code = "waited"        // a condition, a leader or a restarted node did not come
+	CodeLateRecovery Code = "late-recovery" // the time of `until: recovered` ran out
+	CodeNotServed    Code = "not-served"    // the same, and a node no longer served reads or writes
+	CodeBypassed     Code = "bypassed"      // the nodes went around a fault of links
+)
 
 // Incident is the F of a Nemesis event that no schedule ordered, for example when a dead-man's
 // switch healed the network although schism was still running. Error says what happened. Such a run
@@ -55,6 +70,10 @@ const ClientProtocol = "client-protocol"
 // serve, follow or take writes, although it has had every chance. Without a node, it is about the
 // whole cluster.
 const NotRecovered = "not-recovered"
+
+// NoService is the value of an Incident that is like NotRecovered, but may have a cause outside the
+// system.
+const NoService = "no-service"
 
 // NotBack is what older histories have instead of NotRecovered, if a fault had restarted the node.
 const NotBack = "not-back"

@@ -30,6 +30,8 @@ type History struct {
 	NotRecovered []Exit         // the same
 	Incidents    []string       // what happened to the cluster without an order of the schedule, one line for each cause
 	WrongMembers []Exit         // the incidents of that name
+	// IncidentKinds has the value of the event for each line of Incidents.
+	IncidentKinds []string
 	// MemberChanges are in order. Ask Members for those at a time.
 	MemberChanges []Members
 	Upgrades      []Tested // of single nodes, in order
@@ -224,13 +226,16 @@ func (c *collector) fault(e Event) {
 	switch e.F {
 	case Incident:
 		lists := map[string]*[]Exit{NotBack: &c.h.NotBack, NotRecovered: &c.h.NotRecovered, WrongMembers: &c.h.WrongMembers}
-		if list := lists[strings.Trim(Text(e.Value), `"`)]; list != nil {
+		kind := strings.Trim(Text(e.Value), `"`)
+		if list := lists[kind]; list != nil {
 			_, words, _ := strings.Cut(e.Error, LastLine)
 			*list = append(*list, Exit{Node: e.Node, Text: e.Error, Words: words, At: e.At(), Event: e.Index})
 			return
 		}
-		c.causes.Add(e)
-		c.h.BrokenClient = c.h.BrokenClient || Text(e.Value) == `"`+ClientProtocol+`"`
+		if c.causes.Add(e) {
+			c.h.IncidentKinds = append(c.h.IncidentKinds, kind)
+		}
+		c.h.BrokenClient = c.h.BrokenClient || kind == ClientProtocol
 		return
 	case Halted:
 		c.h.Halted = &e

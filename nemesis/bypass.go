@@ -6,6 +6,7 @@ import (
 
 	"schism/clock"
 	"schism/cluster"
+	"schism/history"
 )
 
 // Bypassed is part of the proof of a fault of links that the nodes go around.
@@ -20,7 +21,8 @@ func (s *impairLinks) struckLinks() []cluster.Link { return s.links }
 // bypass is what the first proof of a fault of links leaves for the second.
 type bypass struct {
 	found bool
-	begun int // operations of the clients
+	way   string // that the traffic took
+	begun int    // operations of the clients
 }
 
 // felt completes the proof of a fault of links. The probes have shown what schism did to the links,
@@ -45,6 +47,7 @@ func (l *life) felt(ctx context.Context, probes string, atEnd bool) (bites bool,
 	l.bypass.found, seen = c.Bypass(strike.struckLinks(), lasted)
 	switch {
 	case l.bypass.found:
+		l.code, l.bypass.way = history.CodeBypassed, seen
 		return false, probes + ", " + Bypassed + ": " + seen + ". If the nodes have proxies, write " +
 			"`network: namespaces` under cluster (Linux). Else use `runtime: docker`"
 	case seen != "" && !atEnd:

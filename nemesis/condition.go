@@ -3,6 +3,7 @@ package nemesis
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -205,6 +206,19 @@ func (r *knownLeaders) of(c Condition) *string {
 	return &r.leader
 }
 
+var errTooLate = errors.New("not true within")
+
+// whyUnmet returns the code for the error of a wait for a condition.
+func (n *Nemesis) whyUnmet(c Condition, err error) history.Code {
+	if c != UntilRecovered || !errors.Is(err, errTooLate) {
+		return history.CodeWaited
+	}
+	if service, ok := n.Env.Health.(interface{ Unserved() bool }); ok && n.Env.Written() && service.Unserved() {
+		return history.CodeNotServed
+	}
+	return history.CodeLateRecovery
+}
+
 // conditionPoll is the time between two checks of a condition.
 const conditionPoll = 20 * time.Millisecond
 
@@ -258,7 +272,7 @@ func (n *Nemesis) awaitCondition(run context.Context, c Condition, bound time.Du
 		case run.Err() != nil:
 			return fmt.Errorf("the run ended before this became true: %s", seen)
 		case ctx.Err() != nil:
-			return fmt.Errorf("not true within %v: %s", bound, seen)
+			return fmt.Errorf("%w %v: %s", errTooLate, bound, seen)
 		}
 	}
 }

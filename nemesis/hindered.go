@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -76,8 +77,10 @@ func (e *Env) rejoin(ctx context.Context, node string, ready bool) (apart string
 	if apart = e.hindrance(ctx, node); apart != "" {
 		return apart, nil
 	}
-	return "", fmt.Errorf("%s did not come back: %w", node, err)
+	return "", fmt.Errorf("%s %w: %w", node, errNotBack, err)
 }
+
+var errNotBack = errors.New("did not come back")
 
 // activity knows when faults were active.
 type activity struct {

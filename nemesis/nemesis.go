@@ -119,9 +119,10 @@ type life struct {
 	facts   history.Fault // the nodes that it strikes, and how
 	active  time.Time     // when it was applied, on the clock of the run
 	await   func(ctx context.Context, c Condition, within time.Duration, known knownLeaders) (knownLeaders, error)
-	unmet   error // why its condition did not become true
-	over    bool  // a step inside has ended it
-	skipped bool  // an earlier step has failed, and has said why
+	unmet   error        // why its condition did not become true
+	over    bool         // a step inside has ended it
+	skipped bool         // an earlier step has failed, and has said why
+	code    history.Code // why it has no effect
 	bypass  bypass
 	moment  *watch         // at which it strikes; nil: none
 	ending  errgroup.Group // a step inside that ends it while it waits for a moment
@@ -192,6 +193,9 @@ func (l *life) last(ctx context.Context) bool {
 	course, goes := l.strike.(Course)
 	if goes {
 		if err := course.Go(ctx, l.n.Env, l.step.For); err != nil {
+			if errors.Is(err, errNotBack) {
+				l.code = history.CodeWaited
+			}
 			l.say("▌ %s failed on the way: %v", l.kind, err)
 		}
 	}
@@ -229,6 +233,9 @@ func (l *life) aim(ctx context.Context) error {
 	pick := l.n.picker(&l.step, l.random)
 	strike, err := l.step.Fault.Aim(ctx, pick)
 	if err != nil {
+		if ctx.Err() != nil {
+			l.code = history.CodeWaited
+		}
 		return err
 	}
 	l.known = knownLeaders{leader: cmp.Or(pick.leader, l.known.leader), region: cmp.Or(pick.region, l.known.region)}
@@ -361,6 +368,9 @@ func (l *life) record(kind history.Kind, phase history.Phase, bit *bool, proof s
 		id, text := f.ID, f.Text
 		f = l.facts
 		f.ID, f.Phase, f.Text, f.Step = id, phase, text, l.place
+	}
+	if phase == history.FaultProof && !*bit {
+		f.Code, f.Bypass = l.code, strictyaml.Mask(l.bypass.way)
 	}
 	e := history.Event{Process: history.Nemesis, Kind: kind, F: l.kind, Value: history.Encode(f)}
 	if failure != nil {

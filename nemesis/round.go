@@ -161,7 +161,9 @@ func (r *round) conditionEnded(step Step, known knownLeaders, unmet error) error
 		return nil
 	}
 	r.unmet = fmt.Errorf("until %s: %w", step.Until, unmet)
-	return r.n.newLife(Step{Until: step.Until, For: step.For}).missed(unmet)
+	l := r.n.newLife(Step{Until: step.Until, For: step.For})
+	l.code = r.n.whyUnmet(step.Until, unmet)
+	return l.missed(unmet)
 }
 
 // newLife creates the life of a fault, or of a condition or operation without a fault.

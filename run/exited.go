@@ -55,7 +55,7 @@ func (n *exitedNodes) add(i cluster.Incident, e history.Event) (first bool) {
 		}
 		n.nodes[i.Node] = true
 	}
-	n.other = n.other || i.Kind != health.NotReady
+	n.other = n.other || i.Kind != health.NotReady && i.Kind != history.NoService
 	return n.causes.Add(e)
 }
 

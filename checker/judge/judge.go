@@ -48,7 +48,7 @@ func Judge(ctx context.Context, h *history.History, p Plan) *checker.Result {
 			r.Checks = append(r.Checks, check)
 		}
 	}
-	r.Incidents = exits.Incidents(h)
+	r.Incidents, r.IncidentKinds = exits.Incidents(h), exits.IncidentKinds(h)
 	explain(h, r.Checks)
 	r.Anomalies = gather(r.Checks)
 	r.Basis, r.Worth = p.worth(h, len(r.Anomalies) > 0)
@@ -148,7 +148,7 @@ func whyUndecided(h *history.History, r *checker.Result) []string {
 	}
 	for _, w := range r.Worth {
 		if !w.Holds {
-			why = append(why, fmt.Sprintf("not met: %s (seen: %s)", w.What, w.Seen))
+			why = append(why, w.Unmet())
 		}
 	}
 	return why

@@ -25,10 +25,14 @@ func haveStruck(ordered []Ordered, h *history.History) []checker.Worth {
 	var all []checker.Worth
 	for _, kind := range slices.Sorted(maps.Keys(steps)) {
 		n := struck(kind, steps[kind], h)
-		all = append(all, checker.Worth{
+		w := checker.Worth{
 			What: fmt.Sprintf("every %s of the scenario struck", kind), Holds: n == len(steps[kind]),
 			Seen: fmt.Sprintf("%d of %d", n, len(steps[kind])),
-		})
+		}
+		if !w.Holds {
+			w.Code = checker.CodeNotAllStruck
+		}
+		all = append(all, w)
 	}
 	return all
 }

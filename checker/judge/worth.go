@@ -17,24 +17,36 @@ func faultsBit(h *history.History) []checker.Worth {
 	for i := range h.Faults {
 		f := &h.Faults[i]
 		if f.Missed() {
-			missed = append(missed, checker.Worth{What: checker.FaultText(f) + " had its effect",
-				Seen: measured(f.Bit, history.FaultProof, f)})
+			missed = append(missed, ofFault(f, " had its effect", f.Bit, history.FaultProof))
 			continue
 		}
 		if !stillToCome(h, f) {
-			all = append(all, checker.Worth{What: checker.FaultText(f) + " had its effect", Holds: f.Bit != nil &&
-				*f.Bit, Seen: measured(f.Bit, history.FaultProof, f)})
+			all = append(all, ofFault(f, " had its effect", f.Bit, history.FaultProof))
 		}
 		if f.End >= 0 || f.Active >= 0 {
 			ended := " was undone"
 			if slices.Contains([]string{"add", "remove", "replace", "upgrade"}, f.F) { // these stay
 				ended = " came to an end"
 			}
-			all = append(all, checker.Worth{What: checker.FaultText(f) + ended, Holds: f.Gone != nil &&
-				*f.Gone, Seen: measured(f.Gone, history.FaultHealed, f)})
+			all = append(all, ofFault(f, ended, f.Gone, history.FaultHealed))
 		}
 	}
 	return append(all, mergeEqual(missed)...)
+}
+
+// ofFault returns the condition that the measurements of a fault in one phase say yes.
+func ofFault(f *history.FaultLife, what string, bit *bool, phase history.Phase) checker.Worth {
+	w := checker.Worth{What: checker.FaultText(f) + what, Holds: bit != nil && *bit, Seen: measured(bit, phase, f)}
+	if w.Holds {
+		return w
+	}
+	w.Fault = f.F
+	for _, e := range f.Events {
+		if e.Phase == phase && w.Code == "" {
+			w.Code, w.Bypass = e.Code, e.Bypass
+		}
+	}
+	return w
 }
 
 // stillToCome reports whether a fault that was active, such as a failpoint, had not had its effect
@@ -92,6 +104,7 @@ func kindsSucceeded(h *history.History, kinds []string) []checker.Worth {
 			Seen: fmt.Sprintf("%d of %d", s.OK, s.OK+s.Fail+s.Info),
 		}
 		if !w.Holds {
+			w.Code = checker.CodeNoSuccess
 			w.Seen += failures(h, func(o *history.Operation) bool { return o.F == f })
 		}
 		all = append(all, w)

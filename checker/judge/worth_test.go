@@ -30,11 +30,11 @@ func TestWorth_FaultsBit(t *testing.T) {
 	want := []checker.Worth{
 		{What: "partition n1 n2 | n3 n4 n5 had its effect", Holds: true, Seen: "12 of 12 links silent"},
 		{What: "partition n1 n2 | n3 n4 n5 was undone", Holds: true, Seen: "measured"},
-		{What: "pause one had its effect", Seen: "not measured"},
+		{What: "pause one had its effect", Seen: "not measured", Fault: "pause"},
 		{What: "kill all had its effect", Holds: true, Seen: "measured"},
-		{What: "kill all was undone", Seen: "not measured"},
-		{What: "kill leader had its effect", Seen: "2 times: the measurement says no"},
-		{What: "kill one had its effect", Seen: "the measurement says no"},
+		{What: "kill all was undone", Seen: "not measured", Fault: "kill"},
+		{What: "kill leader had its effect", Seen: "2 times: the measurement says no", Fault: "kill"},
+		{What: "kill one had its effect", Seen: "the measurement says no", Fault: "kill"},
 	}
 	if len(got) != len(want) {
 		t.Fatalf("got %+v", got)
@@ -52,8 +52,8 @@ func TestWorth_KindsSucceeded(t *testing.T) {
 	got := kindsSucceeded(h, []string{history.Write, history.CAS, history.Read})
 	for i, want := range []checker.Worth{
 		{What: "at least one write succeeded", Holds: true, Seen: "1 of 2"},
-		{What: "at least one cas succeeded", Seen: "0 of 1"},
-		{What: "at least one read succeeded", Seen: "0 of 0"},
+		{What: "at least one cas succeeded", Seen: "0 of 1", Code: checker.CodeNoSuccess},
+		{What: "at least one read succeeded", Seen: "0 of 0", Code: checker.CodeNoSuccess},
 	} {
 		if got[i] != want {
 			t.Errorf("got %+v, want %+v", got[i], want)

@@ -42,11 +42,22 @@ func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
 	}
 	return checker.Check{Name: c.Name(), Verdict: checker.Invalid, Message: "A node crashed.",
 		Anomalies: []checker.Anomaly{{
-			Name: checker.CrashedNode, Ops: []int64{}, Focus: -1, Events: events,
+			Name: checker.CrashedNode, Ops: []int64{}, Focus: -1, Events: events, LastWords: lastWords(crashed),
 			Message: fmt.Sprintf("Crashed node: %s, %s.%s", when, what, earlier(h, first.At)),
 			Proof: "no fault had ordered it or damaged its files, its disk and its clock worked, and no signal came " +
 				"from outside.",
 		}}}
+}
+
+// lastWords returns the errors with which nodes exited, each once. The last line before a signal is
+// there by chance.
+func lastWords(crashed []history.Exit) (all []string) {
+	for _, x := range crashed {
+		if x.Signal == 0 && x.Words != "" && !slices.Contains(all, x.Words) {
+			all = append(all, x.Words)
+		}
+	}
+	return all
 }
 
 // Incidents returns what happened to the cluster without an order of the schedule and without a
@@ -56,6 +67,16 @@ func (c Exits) Incidents(h *history.History) []string {
 	_, stalled := notRecovered(h)
 	_, listed := wrongLists(h)
 	return slices.Concat(h.Incidents, excused.Strings(), stalled.Strings(), listed.Strings())
+}
+
+// IncidentKinds returns the kind of each line of Incidents.
+func (c Exits) IncidentKinds(h *history.History) []string {
+	_, excused := c.sort(h)
+	_, stalled := notRecovered(h)
+	_, listed := wrongLists(h)
+	each := func(kind string, of history.Causes) []string { return slices.Repeat([]string{kind}, len(of.Strings())) }
+	return slices.Concat(h.IncidentKinds, each(history.Exited, excused), each(history.NoService, stalled),
+		each(history.WrongMembers, listed))
 }
 
 // sort separates the nodes that crashed from those that have an excuse.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"schism/checker"
-	"schism/nemesis"
+	"schism/history"
 )
 
 // Valid runs with other faults do not hide that partitions miss the nodes, also after a resume.
@@ -17,7 +17,7 @@ func TestHunt_Bypassed(t *testing.T) {
 		t.Fatal(doubt)
 	}
 	h.judged(2, 0, &checker.Result{Verdict: checker.Vacuous, Worth: []checker.Worth{
-		{Seen: "4 of 4 links silent, " + nemesis.Bypassed + ": n1 talks to n2 directly. Use docker"},
+		{Code: history.CodeBypassed, Bypass: "n1 talks to n2 directly"},
 	}})
 	h.judged(3, 0, &checker.Result{Verdict: checker.Valid})
 	state, err := LoadState(h.o.Dir)

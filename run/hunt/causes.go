@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/nemesis"
+	"schism/history"
 	"schism/scenario"
 )
 
@@ -18,7 +18,8 @@ import (
 type sighting struct {
 	Anomalies []string          `json:"anomalies"` // the worst first
 	Messages  map[string]string `json:"messages"`
-	Has       []string          `json:"has,omitempty"` // see traits
+	LastWords []string          `json:"last_words,omitempty"` // of the nodes that crashed
+	Has       []string          `json:"has,omitempty"`        // see traits
 	Earlier   []int             `json:"earlier,omitempty"`
 	After     time.Duration     `json:"after"`
 	Took      time.Duration     `json:"took,omitempty"` // the length of its history
@@ -93,22 +94,24 @@ func (h *hunt) sayNotes(n int, r *checker.Result) {
 
 // whyUnknown leaves out the steps that did not strike afterwards.
 func whyUnknown(r *checker.Result) string {
-	why, _, _ := strings.Cut(strings.Join(r.Why, "; "), "; not met: ")
-	return why
+	unmet := func(why string) bool {
+		return slices.ContainsFunc(r.Worth, func(w checker.Worth) bool { return w.Unmet() == why })
+	}
+	return strings.Join(slices.DeleteFunc(slices.Clone(r.Why), unmet), "; ")
 }
 
 // whyVacuous returns the first reason. It often causes the others. A count of faults comes last,
 // because another reason says why one did not strike.
 func whyVacuous(r *checker.Result) string {
 	if w := firstUnmet(r); w != nil {
-		return fmt.Sprintf("not met: %s (seen: %s)", w.What, w.Seen)
+		return w.Unmet()
 	}
 	return strings.Join(r.Why, "; ")
 }
 
 func firstUnmet(r *checker.Result) (first *checker.Worth) {
 	for i, w := range r.Worth {
-		if !w.Holds && !strings.HasSuffix(w.What, " of the scenario struck") {
+		if !w.Holds && w.Code != checker.CodeNotAllStruck {
 			return &r.Worth[i]
 		} else if !w.Holds && first == nil {
 			first = &r.Worth[i]
@@ -119,9 +122,8 @@ func firstUnmet(r *checker.Result) (first *checker.Worth) {
 
 func (h *hunt) noteBypass(n int, r *checker.Result) {
 	for _, w := range r.Worth {
-		if _, proof, found := strings.Cut(w.Seen, nemesis.Bypassed+": "); found && h.state.Bypassed == "" {
-			proof, _, _ = strings.Cut(proof, ". ")
-			h.state.Bypassed = fmt.Sprintf("run %d: %s", n, proof)
+		if w.Code == history.CodeBypassed && h.state.Bypassed == "" {
+			h.state.Bypassed = fmt.Sprintf("run %d: %s", n, w.Bypass)
 			h.o.Say("! %s", h.state.Doubt())
 		}
 	}
@@ -162,7 +164,7 @@ func message(r *checker.Result, name string) string {
 
 func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	seen := &sighting{Anomalies: h.state.news(r), Messages: make(map[string]string),
-		After: h.spent + time.Since(h.began), Took: took(r)}
+		After: h.spent + time.Since(h.began), Took: took(r), LastWords: lastWords(r)}
 	for _, name := range seen.Anomalies {
 		seen.Messages[name] = message(r, name)
 	}
@@ -201,7 +203,7 @@ func (h *hunt) assign(n int) {
 			return
 		default:
 			f.Runs = union(f.Runs, []int{n})
-			f.add(name, seen.Messages[name])
+			f.add(name, seen.Messages[name], seen.LastWords)
 		}
 	}
 }
@@ -211,22 +213,34 @@ func (h *hunt) startFrom(f *Finding, n int) {
 	seen := h.state.Seen[n]
 	seen.Fixed = true
 	f.Runs, f.Earlier, f.Examined, f.Of = union([]int{n}, f.Runs), seen.Earlier, false, 0
-	f.Message = seen.Messages[f.Anomalies[0]]
+	f.describe(f.Anomalies[0], seen.Messages[f.Anomalies[0]], seen.LastWords)
 	for _, name := range seen.Anomalies {
-		f.add(name, seen.Messages[name])
+		f.add(name, seen.Messages[name], seen.LastWords)
 	}
 	h.writeFirst(f)
 }
 
 // add adds an anomaly to the finding, unless it has that.
-func (f *Finding) add(anomaly, message string) {
-	if slices.Contains(f.Anomalies, anomaly) {
+func (f *Finding) add(anomaly, message string, lastWords []string) {
+	if !slices.Contains(f.Anomalies, anomaly) {
+		f.Anomalies = append(f.Anomalies, anomaly)
+		f.describe(anomaly, message, lastWords)
+	}
+}
+
+// describe sets the message of one of its anomalies. lastWords are those of the same run.
+func (f *Finding) describe(anomaly, message string, lastWords []string) {
+	if anomaly == checker.CrashedNode {
+		f.LastWords = lastWords
+	}
+	if anomaly == f.Anomalies[0] {
+		f.Message = message
 		return
 	}
 	if f.Others == nil {
 		f.Others = make(map[string]string)
 	}
-	f.Anomalies, f.Others[anomaly] = append(f.Anomalies, anomaly), message
+	f.Others[anomaly] = message
 }
 
 // message returns the message of one of its anomalies, or "".
@@ -280,7 +294,7 @@ func (h *hunt) reassign() {
 // and such a run is less likely to have a second cause.
 func (h *hunt) simplify(f *Finding) {
 	if first, best := f.Runs[0], h.simplest(f); best != first {
-		h.state.Seen[first].Fixed, f.Anomalies, f.Others = false, f.Anomalies[:1:1], nil
+		h.state.Seen[first].Fixed, f.Anomalies, f.Others, f.LastWords = false, f.Anomalies[:1:1], nil, nil
 		h.startFrom(f, best)
 	}
 }
@@ -304,7 +318,7 @@ func (h *hunt) absorb(known *Finding) {
 		if f.Share == 0 || f == known || f.Examined {
 			continue
 		}
-		if now, err := h.read(f); err == nil && known.explains(f.Anomalies[0], f.Message, h.traits(now)) {
+		if now, err := h.read(f); err == nil && known.explains(f.Anomalies[0], f.LastWords, h.traits(now)) {
 			h.merge(f, known)
 		}
 	}
@@ -314,7 +328,7 @@ func (h *hunt) absorb(known *Finding) {
 func (h *hunt) merge(f, known *Finding) {
 	known.Aliases = union(union(known.Aliases, f.Anomalies[:1]), f.Aliases)
 	for _, name := range f.Anomalies {
-		known.add(name, f.message(name))
+		known.add(name, f.message(name), f.LastWords)
 	}
 	h.forget(f, known)
 }

@@ -105,7 +105,7 @@ func TestExplains(t *testing.T) {
 	} {
 		own := []string{c.known}
 		f := &Finding{Anomalies: own, Shows: own, Needs: strings.Fields(c.needs), Stage: counting}
-		if f.explains(c.anomaly, "", strings.Fields(c.has)) != c.want {
+		if f.explains(c.anomaly, nil, strings.Fields(c.has)) != c.want {
 			t.Errorf("not as expected: %+v", c)
 		}
 	}

@@ -3,13 +3,13 @@ package hunt
 import (
 	"strings"
 
+	"schism/checker"
 	"schism/internal/lazy"
 )
 
 // A node that crashes often says why. That sets causes apart better than the faults do.
 
 var (
-	lastWords = lazy.Regexp(`exited unexpectedly, exit status \d+: (.*?)(; |\. Earlier: |$)`)
 	// Other last lines may be chance.
 	complaint = lazy.Regexp(`(?i)panic|fatal|err|exception|assert|fail|corrupt|invalid|not\b`)
 	// Quoted text after a space is a value. In a line of JSON, it follows a colon.
@@ -20,21 +20,30 @@ var (
 	outOfRange = lazy.Regexp(`(?i)out( |of)(range|bounds)`)
 )
 
-// crashReasons returns the first words of each crashed node in the message of an anomaly, without
-// numbers, paths and values. It leaves out those that name no cause.
-func crashReasons(message string) (reasons []string) {
+// lastWords returns those of the nodes that crashed in a run.
+func lastWords(r *checker.Result) (all []string) {
+	for _, a := range r.Anomalies {
+		all = append(all, a.LastWords...)
+	}
+	return all
+}
+
+// crashReasons returns the beginning of each node's last words, without numbers, paths and values.
+// It leaves out those that name no cause.
+func crashReasons(lastWords []string) (reasons []string) {
 	const enough = 12
-	for _, found := range lastWords().FindAllStringSubmatch(message, -1) {
-		if complaint().MatchString(found[1]) {
-			words := plainWord().FindAllString(values().ReplaceAllString(found[1], " "), enough)
+	for _, line := range lastWords {
+		line, _, _ = strings.Cut(line, "; ")
+		if complaint().MatchString(line) {
+			words := plainWord().FindAllString(values().ReplaceAllString(line, " "), enough)
 			reasons = append(reasons, strings.Join(words, " "))
 		}
 	}
 	return reasons
 }
 
-// sameCrash compares the messages of two anomalies. sure is false unless both name their cause.
-func sameCrash(a, b string) (same, sure bool) {
+// sameCrash compares the last words of two crashes. sure is false unless both name their cause.
+func sameCrash(a, b []string) (same, sure bool) {
 	ours, theirs := crashReasons(a), crashReasons(b)
 	sure = len(ours) > 0 && len(theirs) > 0
 	for _, one := range ours {

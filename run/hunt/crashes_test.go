@@ -6,16 +6,12 @@ import (
 	"testing"
 
 	"schism/checker"
-	"schism/cluster"
 )
 
 // The last words of a node decide whether a finding explains its crash. Without them, the faults
 // do.
 func TestExplains_Crash(t *testing.T) {
-	crash := func(words string) string {
-		what := cluster.Exit{Status: "exit status 2", Words: words}.Incident("n1").What
-		return "Crashed node: at 1.0 s, n1 " + what + ". Earlier: n1 failed."
-	}
+	crash := func(words string) []string { return strings.Split(words, "\n") }
 	const nilMap = "panic: runtime error: assignment to entry in nil map"
 	for _, c := range []struct {
 		known, now, has string
@@ -29,12 +25,12 @@ func TestExplains_Crash(t *testing.T) {
 		{"became follower", "became follower", "partition", false},
 		{"panic: index out of range [4]", "panic: slice bounds out of range [4:2]", "kill", true},
 		{"panic: index out of range [4]", nilMap, "kill", false},
-		{"panic: no log; n2 exited unexpectedly, exit status 2: panic: no lock", "panic: no lock", "partition", true},
+		{"panic: no log\npanic: no lock", "panic: no lock", "partition", true},
 		{nilMap, nilMap, "kill", true},
 		{nilMap, nilMap, "partition", false},
 	} {
 		own := []string{checker.CrashedNode}
-		f := &Finding{Anomalies: own, Message: crash(c.known), Shows: own, Needs: []string{"kill"}, Stage: counting}
+		f := &Finding{Anomalies: own, LastWords: crash(c.known), Shows: own, Needs: []string{"kill"}, Stage: counting}
 		if f.explains(checker.CrashedNode, crash(c.now), []string{c.has}) != c.want {
 			t.Errorf("not as expected: %+v", c)
 		}
@@ -49,7 +45,7 @@ func TestWrite_Crash(t *testing.T) {
 		"became follower": "# 7 of 10 runs of this file found crashed-node.\n",
 	} {
 		f := &Finding{Name: "crashed-node-1", Anomalies: []string{checker.CrashedNode}, Runs: []int{1}, Failed: 7, Of: 10,
-			Message: cluster.Exit{Status: "exit status 2", Words: words}.Incident("n1").What}
+			LastWords: []string{words}}
 		if err := h.write(f, new(small)); err != nil {
 			t.Fatal(err)
 		}

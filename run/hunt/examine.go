@@ -153,17 +153,17 @@ func (h *hunt) adopt(f *Finding, s *small, t tally, also func()) (err error) {
 			next.Failed, next.Of = 0, 0
 		}
 		if t.last != nil {
-			next.Message = message(t.last, f.Anomalies[0])
+			next.describe(f.Anomalies[0], message(t.last, f.Anomalies[0]), lastWords(t.last))
 			err = errors.Join(os.RemoveAll(h.path(f.Name)), os.Rename(h.foundDir(), h.path(f.Name)))
 		}
 		if err = cmp.Or(err, h.write(&next, s)); err != nil {
 			return
 		}
-		f.Failed, f.Of, f.Message, f.Took = next.Failed, next.Of, next.Message, t.longest
+		f.Failed, f.Of, f.Message, f.LastWords, f.Took = next.Failed, next.Of, next.Message, next.LastWords, t.longest
 		f.Shows = union(f.Anomalies[:1:1], t.usual()) // what is gone may have had anomalies of its own
 		for _, name := range t.shows {
 			if f.Stage == counting {
-				f.add(name, t.messages[name])
+				f.add(name, message(t.latest[name], name), lastWords(t.latest[name]))
 			}
 		}
 		also()
@@ -204,7 +204,7 @@ func (h *hunt) writeFirst(f *Finding) {
 func (h *hunt) write(f *Finding, s *small) error {
 	often := fmt.Sprintf("Run %d of a hunt found it. The hunt has not counted how often this file does.", f.Runs[0])
 	if counted := f.Anomalies[0]; f.Of > 0 {
-		if len(crashReasons(f.Message)) > 0 {
+		if counted == checker.CrashedNode && len(crashReasons(f.LastWords)) > 0 {
 			counted += " with this error"
 		}
 		often = fmt.Sprintf("%d of %s of this file found %s.", f.Failed, checker.ShowCount(f.Of, "run"), counted)

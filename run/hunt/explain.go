@@ -13,9 +13,9 @@ import (
 
 // explains reports whether the finding may be the cause of an anomaly in a run with these traits.
 // As long as its needs are unknown, it may be the cause of all anomalies of its run.
-func (f *Finding) explains(anomaly, message string, has []string) bool {
+func (f *Finding) explains(anomaly string, lastWords, has []string) bool {
 	ours := f.Stage == shrinkingFaults && !f.Examined || slices.Contains(f.Shows, anomaly)
-	if same, sure := sameCrash(f.message(anomaly), message); sure && ours {
+	if same, sure := sameCrash(f.LastWords, lastWords); sure && ours && anomaly == checker.CrashedNode {
 		return same
 	}
 	switch {
@@ -62,7 +62,7 @@ func subset(part, all []string) bool {
 // cause returns the finding that explains an anomaly, and that the hunt knows best; or nil.
 func (s *State) cause(anomaly string, in *sighting) (best *Finding) {
 	for _, f := range s.Findings {
-		explains := f.explains(anomaly, in.Messages[anomaly], in.Has) && f.mayClaim(anomaly, in)
+		explains := f.explains(anomaly, in.LastWords, in.Has) && f.mayClaim(anomaly, in)
 		if (explains || s.resembles(f, anomaly, in)) && (best == nil || f.Stage > best.Stage) {
 			best = f
 		}
@@ -125,7 +125,7 @@ func (s *State) sameCause(f *Finding, has []string) *Finding {
 		if known == f || known.Stage == shrinkingFaults {
 			continue
 		}
-		explained := func(anomaly string) bool { return known.explains(anomaly, f.message(anomaly), has) }
+		explained := func(anomaly string) bool { return known.explains(anomaly, f.LastWords, has) }
 		sameFaults := len(known.Needs) > 0 && subset(ofFaults(has), known.Needs)
 		if explained(f.Anomalies[0]) || sameFaults && slices.ContainsFunc(f.Shows, explained) {
 			return known

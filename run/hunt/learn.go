@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/history"
 	"schism/nemesis"
 	"schism/scenario"
 )
@@ -56,7 +57,7 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 		l.Used[name]++
 	}
 	impatient := func(w checker.Worth) bool {
-		return strings.HasPrefix(w.What, "until: recovered") && strings.Contains(w.Seen, "strike: not true within")
+		return w.Code == history.CodeLateRecovery || w.Code == history.CodeNotServed
 	}
 	if r.Verdict == checker.Vacuous && slices.ContainsFunc(r.Worth, impatient) {
 		l.Slower = min(l.Slower+1, mostSlower)
@@ -83,22 +84,17 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 // the workload if none did, or the fault that had no effect.
 func blame(s *scenario.Scenario, r *checker.Result) (starved bool, culprit string) {
 	unmet := firstUnmet(r)
-	if r.Verdict != checker.Vacuous || unmet == nil {
+	switch {
+	case r.Verdict != checker.Vacuous || unmet == nil:
 		return false, ""
-	}
-	if strings.Contains(unmet.Seen, " has served no ") { // since the last fault
-		return true, ""
-	}
-	if what := unmet.What; !strings.HasSuffix(what, " succeeded") {
-		if kind, _, _ := strings.Cut(what, " "); slices.Contains(faults(s), strings.TrimSuffix(kind, ":")) {
-			return false, strings.TrimSuffix(kind, ":")
-		}
-		return false, ""
-	}
-	if r.Stats.OK == 0 {
+	case unmet.Code == checker.CodeNoSuccess && r.Stats.OK == 0:
 		return true, s.Workload.Name
+	case unmet.Code == checker.CodeNoSuccess || unmet.Code == history.CodeNotServed:
+		return true, ""
+	case slices.Contains(faults(s), unmet.Fault):
+		return false, unmet.Fault
 	}
-	return true, ""
+	return false, ""
 }
 
 // seldomUsed returns the workloads and faults that most runs leave out, because they test nothing.

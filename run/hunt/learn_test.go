@@ -32,9 +32,9 @@ func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
 		r := &checker.Result{Verdict: checker.Vacuous, Stats: checker.Stats{OK: 1}}
 		switch {
 		case s.Workload.Clients > 5*s.Workload.Keys:
-			r.Worth = []checker.Worth{{What: "at least one cas succeeded"}}
+			r.Worth = []checker.Worth{{Code: checker.CodeNoSuccess}}
 		case slices.Contains(faults(s), "pause"):
-			r.Worth = []checker.Worth{{What: "pause n1 had its effect"}}
+			r.Worth = []checker.Worth{{Fault: "pause"}}
 		default:
 			r.Verdict = checker.Valid
 		}
@@ -127,8 +127,7 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 // The wait for a recovery grows if the system came back only after it, and not if it never did.
 func TestHunt_SlowRecovery(t *testing.T) {
 	h := &hunt{space: fixed(t), o: options(t, 1), state: &State{Seed: 1}}
-	late := []checker.Worth{{What: "until: recovered, within 5s had its effect",
-		Seen: "it did not strike: not true within 5s"}}
+	late := []checker.Worth{{Code: history.CodeLateRecovery}}
 	var waits []time.Duration
 	for _, verdict := range []checker.Verdict{checker.Invalid, checker.Vacuous, checker.Valid} {
 		s, err := h.choose(1)

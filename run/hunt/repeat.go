@@ -22,17 +22,18 @@ const (
 
 // tally counts the runs of one scenario.
 type tally struct {
-	wanted, known string // the anomaly, and an earlier message of it
-	unproved      bool   // some runs only seemed to have it: see seemsStuck
+	wanted    string   // the anomaly
+	lastWords []string // that it has had before, if it is a crash
+	unproved  bool     // some runs only seemed to have it: see seemsStuck
 
 	found, valid, vacuous, runs int
 	shortest                    time.Duration // of the runs that did not find it
 	longest                     time.Duration // of those that did, with the start of the cluster
 
-	last     *checker.Result   // of the last run that found the anomaly; its directory is foundDir
-	shows    []string          // the anomalies of the runs that found it
-	messages map[string]string // of these
-	times    map[string]int    // how many of these runs had each
+	last   *checker.Result            // of the last run that found the anomaly; its directory is foundDir
+	shows  []string                   // the anomalies of the runs that found it
+	latest map[string]*checker.Result // the last of these runs that had each
+	times  map[string]int             // how many of these runs had each
 }
 
 // share is the part of the runs that found the anomaly.
@@ -77,12 +78,12 @@ func (h *hunt) repeat(
 	ctx context.Context, f *Finding, s *scenario.Scenario, why string, more func(tally) int,
 ) (t tally, err error) {
 	h.locked(func() {
-		h.doing, t.wanted, t.known = f.Name+": "+why, f.Anomalies[0], f.Message
+		h.doing, t.wanted, t.lastWords = f.Name+": "+why, f.Anomalies[0], f.LastWords
 		if patience := h.state.patience(f); !f.stuck() && patience > 0 { // another bug may leave the system stuck
 			h.ends.giveUp = max(patience, 5*h.state.Learned.usualRecovery(s))
 		}
 	})
-	t.messages, t.times = make(map[string]string), make(map[string]int)
+	t.latest, t.times = make(map[string]*checker.Result), make(map[string]int)
 	needed, enough := context.WithCancel(ctx)
 	over, begun := make(chan trial), 0
 	defer func() {
@@ -172,11 +173,11 @@ func took(r *checker.Result) time.Duration {
 
 // add counts a run with these anomalies, and reports whether the wanted one is among them.
 func (t *tally) add(r *checker.Result, anomalies []string) bool {
-	switch same, sure := sameCrash(t.known, message(r, t.wanted)); {
-	case slices.Contains(anomalies, t.wanted) && (same || !sure):
+	switch same, sure := sameCrash(t.lastWords, lastWords(r)); {
+	case slices.Contains(anomalies, t.wanted) && (same || !sure || t.wanted != checker.CrashedNode):
 		t.found, t.last, t.shows = t.found+1, r, union(t.shows, anomalies)
 		for _, name := range anomalies {
-			t.messages[name] = message(r, name)
+			t.latest[name] = r
 			t.times[name]++
 		}
 		return true

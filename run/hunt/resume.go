@@ -103,6 +103,7 @@ func (h *hunt) recover(ctx context.Context, n int) {
 	if !troubled(r) || r.Verdict == checker.Invalid && len(h.state.news(r)) == 0 {
 		return
 	}
+	upgradeResult(r)
 	i := slices.IndexFunc(h.state.Findings, func(f *Finding) bool { return slices.Contains(f.Runs, n) })
 	if i < 0 {
 		h.judged(n, 0, r)

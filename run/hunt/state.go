@@ -55,6 +55,8 @@ type Finding struct {
 	Message   string            `json:"message"`          // of the first anomaly
 	Others    map[string]string `json:"others,omitempty"` // the messages of the others, by their names
 	Runs      []int             `json:"runs"`             // that found it; its scenario comes from the first
+	// LastWords are those of the nodes that crashed, if one of its anomalies is a crash.
+	LastWords []string `json:"last_words,omitempty"`
 	// Earlier are the runs that had used the cluster of the first one. Their faults may be a cause.
 	Earlier []int `json:"earlier,omitempty"`
 	// After is the time of the hunt at which the first of them found it.
@@ -136,5 +138,6 @@ func LoadState(dir string) (*State, error) {
 		return nil, fmt.Errorf("%s has format %d, and this schism knows format %d", filepath.Join(dir, stateFile), s.Format,
 			format)
 	}
+	upgradeState(s)
 	return s, nil
 }

@@ -2,12 +2,11 @@ package hunt
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"schism/checker"
+	"schism/history"
 	"schism/nemesis"
-	"schism/run/internal/health"
 	"schism/scenario"
 )
 
@@ -19,12 +18,10 @@ import (
 const stuckCheck = 4
 
 // stuck reports whether the finding is a system or a node that runs, but does not serve again.
-func (f *Finding) stuck() bool { return strings.Contains(f.Message, health.NoService) }
+func (f *Finding) stuck() bool { return len(f.Anomalies) > 0 && f.Anomalies[0] == checker.NoRecovery }
 
 // seemsStuck reports whether a run gave up its wait for the system.
-func seemsStuck(r *checker.Result) bool {
-	return slices.ContainsFunc(r.Incidents, func(text string) bool { return strings.Contains(text, health.NoService) })
-}
+func seemsStuck(r *checker.Result) bool { return slices.Contains(r.IncidentKinds, history.NoService) }
 
 // usualRecovery returns a time in which the system comes back if it is not stuck.
 func (l *experience) usualRecovery(s *scenario.Scenario) time.Duration {

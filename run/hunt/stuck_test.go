@@ -8,23 +8,22 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/run/internal/health"
+	"schism/history"
 	"schism/scenario"
 )
 
 // stuckAfter returns a hunt that has seen a system stuck after a pause and a kill. After the fault
 // forever it never comes back, and after the fault long only late. whole counts the long waits.
 func stuckAfter(t *testing.T, forever, long string) (h *hunt, whole *int) {
-	const text = "the cluster " + health.NoService
 	system, whole := buggy(on(checker.NoRecovery, forever)), new(int)
 	h = seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
 		r, err := system(ctx, s, dir, nil)
 		time.Sleep(time.Second)
 		switch stuck := len(r.Anomalies) > 0; {
 		case h != nil && h.ends.giveUp > 0 && (stuck || subset([]string{long}, faults(s))):
-			return &checker.Result{Incidents: []string{text}}, err
+			return &checker.Result{IncidentKinds: []string{history.NoService}}, err
 		case stuck:
-			r.Anomalies[0].Message, *whole = text, *whole+1
+			*whole++
 		}
 		return r, err
 	}, "{pause: one, meanwhile: [{kill: n1, for: 1s}]}, {until: written, within: 1m}")
@@ -82,7 +81,7 @@ func TestStuck_OtherFinding(t *testing.T) {
 		if h.ends.giveUp < 20*time.Second || h.ends.giveUp > 30*time.Second {
 			t.Errorf("a repetition gives up after %v", h.ends.giveUp)
 		}
-		return &checker.Result{Incidents: []string{health.NoService}}, nil
+		return &checker.Result{IncidentKinds: []string{history.NoService}}, nil
 	}
 	if err := h.examineAll(t.Context()); err != nil || h.state.Findings[0].Share > 0 {
 		t.Errorf("%s %v", h.state.Findings[0].Often(), err)

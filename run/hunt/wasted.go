@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/history"
 	"schism/scenario"
 )
 
@@ -75,7 +76,8 @@ func explainWaste(s *scenario.Scenario, r *checker.Result, failure error) (cause
 // waitsInVain reports whether a condition or a selector has waited for the system in vain.
 func waitsInVain(r *checker.Result) bool {
 	unmet := firstUnmet(r)
-	return unmet != nil && (strings.HasPrefix(unmet.What, "until") || strings.Contains(unmet.Seen, "waited for"))
+	waits := []history.Code{history.CodeWaited, history.CodeLateRecovery, history.CodeNotServed}
+	return unmet != nil && slices.Contains(waits, unmet.Code)
 }
 
 func noteOf(r *checker.Result, kind string) string {

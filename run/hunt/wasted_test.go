@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/history"
 	"schism/scenario"
 )
 
@@ -18,10 +19,10 @@ import (
 // little as long as they are more than a third.
 func TestHunt_TestedLittle(t *testing.T) {
 	const wasted = 8
-	outage := &checker.Result{Verdict: checker.Vacuous, Worth: []checker.Worth{{What: "until: written had its effect"}},
+	outage := &checker.Result{Verdict: checker.Vacuous, Worth: []checker.Worth{{Code: history.CodeWaited}},
 		Notes: []checker.Note{{Kind: checker.NoteOutage, Text: "Outage: no write succeeded for 30 s."}}}
 	starved := &checker.Result{Verdict: checker.Vacuous, Stats: checker.Stats{OK: 1},
-		Worth: []checker.Worth{{What: "at least one cas succeeded"}}}
+		Worth: []checker.Worth{{Code: checker.CodeNoSuccess}}}
 	in := fixed(t)
 	for runs, little := range map[int]bool{3*wasted - 1: true, 3 * wasted: false} {
 		ctx, stop := context.WithCancel(t.Context())

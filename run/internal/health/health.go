@@ -113,6 +113,10 @@ func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 	return cmp.Or(m.notResumed(m.at(reads), m.at(writes)), late), nil
 }
 
+// Unserved reports whether a member has not served since the last fault what it served before the
+// first one.
+func (m *Monitor) Unserved() bool { return m.notResumed(m.at(reads), m.at(writes)) != "" }
+
 // notFollowing is Back for all members that are polled, if they have one leader. It says what is
 // missing, or returns "".
 func (m *Monitor) notFollowing(ctx context.Context) string {

@@ -150,15 +150,12 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 	}
 }
 
-// NoService is a part of each report of a node or a cluster that has not come back.
-const NoService = "still does not serve"
-
 // report reports what does not serve. With a doubt, that only makes the run unknown.
 func (p *prober) report(ctx context.Context, o outcome) {
 	whole := slices.ContainsFunc(o.failures, func(f failure) bool { return f.node == wholeCluster })
 	for _, f := range o.failures {
 		i := cluster.Incident{Node: f.node, Kind: history.NotRecovered,
-			What: fmt.Sprintf("%s %v after the last fault: %s", NoService, o.waited, f.why)}
+			What: fmt.Sprintf("still does not serve %v after the last fault: %s", o.waited, f.why)}
 		restart := f.dead && p.unheard(f.node)
 		switch {
 		case f.node == wholeCluster:
@@ -173,7 +170,7 @@ func (p *prober) report(ctx context.Context, o outcome) {
 			why = p.otherCause(ctx, f, restart)
 		}
 		if why != "" {
-			i.Kind, i.What = NotReady, i.What+"; "+why
+			i.Kind, i.What = history.NoService, i.What+"; "+why
 		}
 		p.Report(i)
 	}
