@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"schism/clock"
@@ -79,24 +78,9 @@ type Env struct {
 	// Runs returns what a node runs after an upgrade. Its log begins at an offset. It may be nil.
 	Runs func(ctx context.Context, node, upgrade string, offset int64) history.Tested
 
-	rostering  sync.Once
-	standing   sync.Mutex
-	changing   ledger[string] // nodes that a step is adding, removing or upgrading
-	busy       activity
-	impairing  impairments
-	cuts       ledger[cluster.Link]
-	down       ledger[string]
-	paused     ledger[string]
-	heldTimers ledger[string] // nodes whose election timers are stopped
-	badDisks   ledger[string] // nodes whose disks are full or broken
-	skewed     ledger[string] // nodes whose wall clocks are wrong
-	restarted  sync.Map       // by the nodes that faults have started again: whether they have exited since
-	starts     atomic.Int64   // how often faults have started a node
-	diskFaults ledger[failedDisk]
-	damaged    damages
-	operations namedOperations
-	chosen     chosenNodes // by named steps
-	loads      loads
+	ledgers
+	rostering sync.Once  // makes the Roster, if there is none
+	standing  sync.Mutex // keeps the events about members in the order of the changes
 }
 
 // start starts a node in the state that the active faults demand. The node still holds its election
@@ -200,57 +184,4 @@ func (e *Env) cut(ctx context.Context, links []cluster.Link, by int) error {
 
 func compareLinks(a, b cluster.Link) int {
 	return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
-}
-
-// ledger counts how many faults hold each thing.
-type ledger[T comparable] struct {
-	mu    sync.Mutex
-	count map[T]int
-}
-
-// change adds by to the counts. Then it calls act, under the lock, with everything that is held now
-// and with the things whose state changed. If act fails, the counts stay changed, because the order
-// still has to be carried out.
-func (l *ledger[T]) change(things []T, by int, act func(held, changed []T) error) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.count == nil {
-		l.count = make(map[T]int)
-	}
-	var changed []T
-	for _, t := range things {
-		before := l.count[t] > 0
-		l.count[t] += by
-		if after := l.count[t] > 0; after != before {
-			changed = append(changed, t)
-		}
-		if l.count[t] <= 0 {
-			delete(l.count, t)
-		}
-	}
-	held := make([]T, 0, len(l.count))
-	for t := range l.count {
-		held = append(held, t)
-	}
-	return act(held, changed)
-}
-
-// hold holds some things until release is called.
-func (l *ledger[T]) hold(things []T) (release func()) {
-	nothing := func(_, _ []T) error { return nil }
-	_ = l.change(things, +1, nothing)
-	return func() { _ = l.change(things, -1, nothing) }
-}
-
-// free returns those things that no fault holds.
-func (l *ledger[T]) free(things []T) []T {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	var free []T
-	for _, t := range things {
-		if l.count[t] == 0 {
-			free = append(free, t)
-		}
-	}
-	return free
 }

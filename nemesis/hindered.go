@@ -103,6 +103,3 @@ func (a *activity) since(t time.Time) bool {
 	defer a.mu.Unlock()
 	return a.faults > 1 || a.ended.After(t)
 }
-
-// holds reports whether a fault holds the thing.
-func (l *ledger[T]) holds(thing T) bool { return len(l.free([]T{thing})) == 0 }

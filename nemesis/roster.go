@@ -132,7 +132,7 @@ func (e *Env) roster() *Roster {
 
 // stand gives a node a standing, and records the members.
 func (e *Env) stand(node string, now standing) error {
-	e.standing.Lock() // the events must be in the order of the changes
+	e.standing.Lock()
 	defer e.standing.Unlock()
 	e.roster().update(node, func(s *seat) {
 		if now == joining && s.standing == spare {

@@ -1,0 +1,94 @@
+package nemesis
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"schism/cluster"
+)
+
+// ledgers are what the faults of a run know about each other. The zero value has no faults.
+//
+// A strike applies and undoes its effect through them. It releases exactly what it has taken, even
+// if Apply failed. So overlapping faults end separately, and after the last one nothing is held.
+type ledgers struct {
+	// A fault tells the cluster of a change while it holds the lock, so no order overtakes another.
+	cuts       ledger[cluster.Link] // exactly these links are cut
+	impairing  impairments          // a link has the combined effect of all strikes that name it
+	paused     ledger[string]       // a node resumes when its last hold ends
+	heldTimers ledger[string]       // nodes whose election timers are stopped, even after a restart
+	diskFaults ledger[failedDisk]   // a disk has the combined effect of its entries
+	skewed     ledger[string]       // a wall clock is set right when its last hold ends
+	loads      loads                // the clients send at the rate of the newest one
+	// down has the nodes that only the end of their last hold may start. Such a node may still run: an
+	// armed failpoint holds it before it crashes.
+	down ledger[string]
+
+	// These explain a node's state to other faults and to the run. They send no orders.
+	badDisks ledger[string] // nodes that may exit, because their disks are full or broken
+	changing ledger[string] // nodes that a step is adding, removing or upgrading
+	busy     activity       // counts a fault from its start until it is undone
+
+	// These outlast the fault that wrote them.
+	damaged    damages         // an entry stays until its node starts in spite of it
+	restarted  sync.Map        // has the nodes that a fault has started: true if one has exited since
+	starts     atomic.Int64    // how often faults have started a node; it only grows
+	operations namedOperations // the last operation that the schedule sent under each name
+	chosen     chosenNodes     // the nodes that each named step chose last
+}
+
+// ledger counts how many faults hold each thing.
+type ledger[T comparable] struct {
+	mu    sync.Mutex
+	count map[T]int
+}
+
+// change adds by to the counts. Then it calls act, under the lock, with everything that is held now
+// and with the things whose state changed. If act fails, the counts stay changed, because the order
+// still has to be carried out.
+func (l *ledger[T]) change(things []T, by int, act func(held, changed []T) error) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.count == nil {
+		l.count = make(map[T]int)
+	}
+	var changed []T
+	for _, t := range things {
+		before := l.count[t] > 0
+		l.count[t] += by
+		if after := l.count[t] > 0; after != before {
+			changed = append(changed, t)
+		}
+		if l.count[t] <= 0 {
+			delete(l.count, t)
+		}
+	}
+	held := make([]T, 0, len(l.count))
+	for t := range l.count {
+		held = append(held, t)
+	}
+	return act(held, changed)
+}
+
+// hold holds some things until release is called.
+func (l *ledger[T]) hold(things []T) (release func()) {
+	nothing := func(_, _ []T) error { return nil }
+	_ = l.change(things, +1, nothing)
+	return func() { _ = l.change(things, -1, nothing) }
+}
+
+// free returns those things that no fault holds.
+func (l *ledger[T]) free(things []T) []T {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var free []T
+	for _, t := range things {
+		if l.count[t] == 0 {
+			free = append(free, t)
+		}
+	}
+	return free
+}
+
+// holds reports whether a fault holds the thing.
+func (l *ledger[T]) holds(thing T) bool { return len(l.free([]T{thing})) == 0 }
