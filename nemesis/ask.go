@@ -86,9 +86,12 @@ func (a *Ask) check(nodes []string, d *strictyaml.Document) {
 	}
 	if a.At == "" {
 		d.Errorf("write at: leader, or the name of a node", []any{a}, "an operation needs a node")
-	} else if a.At.check(nodes, d, a); a.At.size(len(nodes)) != 1 {
-		d.Errorf("write at: leader, or the name of a node", []any{&a.At},
-			"%s selects several nodes, but an operation goes to one", a.At)
+	} else {
+		a.At.check(nodes, d, a)
+		if a.At.size(len(nodes)) != 1 {
+			d.Errorf("write at: leader, or the name of a node", []any{&a.At},
+				"%s selects several nodes, but an operation goes to one", a.At)
+		}
 	}
 	if kinds := []history.Kind{history.OK, history.Info, history.Fail}; a.Expect != "" &&
 		!slices.Contains(kinds, a.Expect) {
@@ -176,7 +179,8 @@ func (r *round) answer(ctx context.Context, step Step, q Question) (unmet, err e
 	want := step.Ask.Expect
 	err = r.n.Env.Asker.Ask(q, func(reply Reply) bool {
 		r.n.Env.operations.answer(q)
-		if unmet = differs(want, reply); unmet == nil {
+		unmet = differs(want, reply)
+		if unmet == nil {
 			want = "" // the expected answer has arrived
 		}
 		if !step.Ask.Repeat {

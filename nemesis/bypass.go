@@ -21,13 +21,13 @@ func (s *impairLinks) struckLinks() []cluster.Link { return s.links }
 // bypass is what the first proof of a fault of links leaves for the second.
 type bypass struct {
 	found bool
-	way   string // that the traffic took
-	begun int    // operations of the clients
+	way   string // the route that the traffic took instead
+	begun int    // how many operations the clients had begun at the first proof
 }
 
-// felt completes the proof of a fault of links. The probes have shown what schism did to the links,
-// but not that the nodes use them.
-func (l *life) felt(ctx context.Context, probes string, atEnd bool) (bites bool, seen string) {
+// verifyLinksUsed completes the proof of a fault of links. The probes have shown what schism did to
+// the links, but not that the nodes use them.
+func (l *life) verifyLinksUsed(ctx context.Context, probes string, atEnd bool) (bites bool, seen string) {
 	strike, links := l.strike.(onLinks)
 	c, proxies := l.n.Env.Cluster.(cluster.Bypassable)
 	if !links || !proxies || len(strike.struckLinks()) == 0 {
@@ -36,8 +36,10 @@ func (l *life) felt(ctx context.Context, probes string, atEnd bool) (bites bool,
 	if l.bypass.found {
 		return false, "the nodes still go around them"
 	}
-	var lasted time.Duration // for so long, silent proxies are evidence
-	// A system that hangs is silent too, and so is a single member.
+	// If the system works while its proxies carry nothing, the nodes must go around them. lasted is
+	// how long it has worked under the fault. It stays 0 for a system that hangs and for a single
+	// member, because these send nothing either.
+	var lasted time.Duration
 	quiet := l.n.Env.Stalled != nil && l.n.Env.Stalled() || len(l.n.Env.roster().Members().Nodes) < 2
 	if clients := l.n.Env.Clients; clients != nil && !atEnd {
 		l.bypass.begun = clients.Begun()

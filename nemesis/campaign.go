@@ -83,7 +83,8 @@ func (v *lostCampaigns) campaign(ctx context.Context, e *Env, node string) (won 
 			if won, decided := v.decided(ctx, e, node, before.Term); decided {
 				return won, nil
 			}
-			if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
+			clock.Sleep(ctx, conditionPoll)
+			if ctx.Err() != nil {
 				return false, fmt.Errorf("not every node noticed its campaign")
 			}
 		}

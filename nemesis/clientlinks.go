@@ -13,12 +13,12 @@ import (
 	"schism/nemesis/internal/clientlink"
 )
 
-// clientsAround is the proof of a fault that clients did not feel, although they used its nodes.
+// clientsAround is the proof of a fault that delayed no client, although clients used its nodes.
 const clientsAround = "the nodes served %s all the same. The clients use other addresses than schism gave them, " +
 	"such as those that the nodes advertise"
 
-// withClients returns the strike for some links. One of their ends may be the clients. strike makes
-// that for the other links, which the runtime carries out. A delay of 0 is a cut.
+// withClients returns the strike for links of which some may end at the clients. It calls strike
+// for the links between nodes, which the runtime carries out. A delay of 0 is a cut.
 func (p *Picker) withClients(
 	links []cluster.Link, about history.Fault, delay, jitter time.Duration, strike func([]cluster.Link) Strike,
 ) (Strike, error) {
@@ -71,7 +71,7 @@ type clientLinks struct {
 	hold          *clientlink.Hold
 
 	between []cluster.Link // its other links
-	rest    Strike         // of those; nil: there are none
+	rest    Strike         // strikes the other links; nil if there are none
 }
 
 func (s *clientLinks) Describe() history.Fault {
@@ -104,17 +104,17 @@ func (s *clientLinks) Apply(ctx context.Context, e *Env) (err error) {
 	return err
 }
 
-// Bites needs messages of real clients that had to wait, and no operation that did not.
+// Bites checks that messages of real clients had to wait, and that no operation bypassed that.
 func (s *clientLinks) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	felt, _ := s.hold.Felt()
+	counts, _ := s.hold.Counts()
 	where := "between the clients and " + strings.Join(s.fault.Clients, " ")
 	switch {
-	case felt.Around > 0:
-		return false, fmt.Sprintf(clientsAround, count(felt.Around, "operation")), nil
-	case felt.Held == 0:
+	case counts.Around > 0:
+		return false, fmt.Sprintf(clientsAround, count(counts.Around, "operation")), nil
+	case counts.Held == 0:
 		return false, "nothing was sent " + where, nil
 	}
-	return s.and(ctx, e, Strike.Bites, fmt.Sprintf("%s held up %s", count(felt.Held, "message"), where))
+	return s.and(ctx, e, Strike.Bites, fmt.Sprintf("%s held up %s", count(counts.Held, "message"), where))
 }
 
 func (s *clientLinks) Undo(ctx context.Context, e *Env) error {
@@ -132,12 +132,12 @@ func (s *clientLinks) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	if s.hold == nil {
 		return s.and(ctx, e, Strike.Gone, "no message was held up")
 	}
-	felt, shared := s.hold.Felt()
-	seen := fmt.Sprintf("%d of %s went on", felt.Passed, count(felt.Held, "message"))
-	if felt.Late > 0 {
-		seen += fmt.Sprintf(", %d after the client had given up", felt.Late)
+	counts, shared := s.hold.Counts()
+	seen := fmt.Sprintf("%d of %s went on", counts.Passed, count(counts.Held, "message"))
+	if counts.Late > 0 {
+		seen += fmt.Sprintf(", %d after the client had given up", counts.Late)
 	}
-	if felt.Passed < felt.Held && !shared {
+	if counts.Passed < counts.Held && !shared {
 		return false, seen, nil
 	}
 	return s.and(ctx, e, Strike.Gone, seen)

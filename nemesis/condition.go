@@ -263,7 +263,7 @@ func (n *Nemesis) awaitCondition(run context.Context, c Condition, bound time.Du
 	ctx, cancel := clock.WithTimeout(run, bound)
 	defer cancel()
 	for {
-		seen, holds, err := n.look(ctx, c, mark)
+		seen, holds, err := n.evaluate(ctx, c, mark)
 		if err != nil || holds {
 			return err
 		}
@@ -277,7 +277,8 @@ func (n *Nemesis) awaitCondition(run context.Context, c Condition, bound time.Du
 	}
 }
 
-func (n *Nemesis) look(ctx context.Context, c Condition, mark int) (seen string, holds bool, err error) {
+// evaluate tests a condition once, and describes what it saw.
+func (n *Nemesis) evaluate(ctx context.Context, c Condition, mark int) (seen string, holds bool, err error) {
 	switch c.test {
 	case held:
 		return n.count(ctx, c)

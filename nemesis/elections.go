@@ -78,7 +78,8 @@ func (h *holdTimers) allowElection(ctx context.Context, e *Env) error {
 		return err
 	}
 	_, err := h.leaders.Leader(ctx)
-	if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
+	clock.Sleep(ctx, conditionPoll)
+	if ctx.Err() != nil {
 		err = fmt.Errorf("no leader after %v, and there will be none while all election timers are stopped", applyBound)
 	}
 	return err

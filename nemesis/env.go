@@ -90,21 +90,24 @@ type Env struct {
 func (e *Env) start(ctx context.Context, node string) error {
 	preparing, prepared := forUndo(ctx)
 	starts, err := e.prepare(preparing, node)
-	if prepared(); !starts {
+	prepared()
+	if !starts {
 		return err
 	}
 	e.restarted.Store(node, false)
 	e.starts.Add(1)
 	starting, started := forUndo(ctx)
 	err = e.Cluster.StartNode(starting, node)
-	if started(); err != nil && e.Roster.MayExit(node) {
+	started()
+	if err != nil && e.Roster.MayExit(node) {
 		return nil
 	}
 	ctx, cancel := forUndo(ctx)
 	defer cancel()
 	if hurt, ok := e.damaged.find(node); ok {
 		var up bool
-		if up, err = e.startDamaged(ctx, node, hurt, err); !up {
+		up, err = e.startDamaged(ctx, node, hurt, err)
+		if !up {
 			return err
 		}
 	}
@@ -158,7 +161,8 @@ func (e *Env) reach(ctx context.Context, node string, do func() error) (up bool,
 		if err = do(); err == nil {
 			return true, nil
 		}
-		if clock.Sleep(ctx, startPoll); ctx.Err() != nil {
+		clock.Sleep(ctx, startPoll)
+		if ctx.Err() != nil {
 			return true, err
 		}
 	}

@@ -150,7 +150,8 @@ func (t *trapNodes) arm(ctx context.Context, e *Env, node string, trap Trap) err
 	ctx, cancel := context.WithTimeout(ctx, announceBound)
 	defer cancel()
 	for !t.announced(e, node) {
-		if clock.Sleep(ctx, startPoll); ctx.Err() != nil {
+		clock.Sleep(ctx, startPoll)
+		if ctx.Err() != nil {
 			return err
 		}
 	}
@@ -216,7 +217,8 @@ func (t *trapNodes) revive(ctx context.Context, e *Env, node string) error {
 				return nil
 			}
 		}
-		if clock.Sleep(ctx, startPoll); ctx.Err() != nil {
+		clock.Sleep(ctx, startPoll)
+		if ctx.Err() != nil {
 			return errors.Join(err, fmt.Errorf("%s announced that it would exit, but it neither exited nor could be started",
 				node))
 		}

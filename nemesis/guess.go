@@ -31,17 +31,17 @@ type guess struct {
 	leader, former string
 }
 
-// trafficWindow has a few writes or a heartbeat of most systems.
+// trafficWindow is long enough to contain a few writes, or a heartbeat of most systems.
 const trafficWindow = 120 * time.Millisecond
 
 func (g *guess) Leader(ctx context.Context) (string, error) {
-	leader, _, err := g.look(ctx)
+	leader, _, err := g.estimate(ctx)
 	return leader, err
 }
 
 func (g *guess) LastLeaders(ctx context.Context) (leader, former string, err error) {
 	for former == "" && err == nil {
-		leader, former, err = g.look(ctx)
+		leader, former, err = g.estimate(ctx)
 	}
 	return leader, former, err
 }
@@ -50,9 +50,9 @@ func (*guess) RegionLeader(context.Context) (string, error) {
 	return "", errors.New("traffic does not show a region leader")
 }
 
-// look guesses among the nodes that reach a majority. If a fault has taken the last leader away,
+// estimate chooses among the nodes that reach a majority. If a fault has removed the last leader,
 // one of them must serve a write first, because the traffic of an election does not show who wins.
-func (g *guess) look(ctx context.Context) (leader, former string, err error) {
+func (g *guess) estimate(ctx context.Context) (leader, former string, err error) {
 	meter, ok := g.env.Cluster.(cluster.TrafficMeter)
 	if !ok {
 		return "", "", errors.New("cannot guess the leader: this runtime does not measure traffic")

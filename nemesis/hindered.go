@@ -47,8 +47,8 @@ func (e *Env) hindrance(ctx context.Context, node string) string {
 	return ""
 }
 
-// rejoin waits until a node that runs again takes part, as far as other faults let it. apart says
-// how they do not. With ready, it must also pass its readiness check.
+// rejoin waits until a restarted node takes part again. If another fault prevents that, apart names
+// the obstacle, and there is no error. With ready, the node must also pass its readiness check.
 func (e *Env) rejoin(ctx context.Context, node string, ready bool) (apart string, err error) {
 	if e.Health == nil || e.roster().MayExit(node) {
 		return "", nil
@@ -56,7 +56,7 @@ func (e *Env) rejoin(ctx context.Context, node string, ready bool) (apart string
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), backBound+2*e.Startup)
 	defer cancel()
 	if inside(ctx) {
-		if apart = e.hindrance(ctx, node); apart != "" {
+		if apart := e.hindrance(ctx, node); apart != "" {
 			clock.Sleep(ctx, hinderedBound)
 			return apart, nil
 		}
@@ -74,7 +74,7 @@ func (e *Env) rejoin(ctx context.Context, node string, ready bool) (apart string
 	if err == nil {
 		return "", nil
 	}
-	if apart = e.hindrance(ctx, node); apart != "" {
+	if apart := e.hindrance(ctx, node); apart != "" {
 		return apart, nil
 	}
 	return "", fmt.Errorf("%s %w: %w", node, errNotBack, err)
@@ -92,7 +92,8 @@ type activity struct {
 func (a *activity) add(ctx context.Context, by int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.faults += by; by < 0 {
+	a.faults += by
+	if by < 0 {
 		a.ended = clock.Now(ctx)
 	}
 }

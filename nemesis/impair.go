@@ -103,7 +103,8 @@ func (s *impairLinks) Before(ctx context.Context, e *Env) error {
 	}
 	for began := clock.Now(ctx); ; {
 		bad, came, err := s.notWhole(ctx, e, unproven)
-		if unproven = bad; err != nil || len(bad) == 0 {
+		unproven = bad
+		if err != nil || len(bad) == 0 {
 			return err
 		}
 		if clock.Since(ctx, began) > beforeBound {

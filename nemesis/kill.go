@@ -46,7 +46,8 @@ func (k *killNodes) Describe() history.Fault { return k.struckBy(history.Down) }
 func (k *killNodes) Before(ctx context.Context, e *Env) error {
 	down, err := k.filter(ctx, e, false)
 	some := len(down) < len(k.nodes)
-	if down = e.changing.free(down); some && len(down) > 0 {
+	down = e.changing.free(down)
+	if some && len(down) > 0 {
 		down = e.down.free(down)
 	}
 	if err == nil && len(down) > 0 {

@@ -113,8 +113,9 @@ func (s *Step) checkPool(nodes []string, l history.Layout, d *strictyaml.Documen
 func (p *Picker) within(l history.Layout, step *Step) {
 	p.outsiders = outsiders(p.nodes, l)
 	var others string
-	if p.nodes, others = step.pool(p.nodes, l); others == noClients {
-		l.DataAt = nil // a majority is one of the nodes for clients
+	p.nodes, others = step.pool(p.nodes, l)
+	if others == noClients {
+		l.DataAt = nil // so that majority selects among the nodes that serve clients
 	}
 	p.layout = l
 }

@@ -61,7 +61,7 @@ type mover struct {
 	accepted bool  // the system has accepted a removal, so a later refusal may only mean that it is done
 	unknown  bool  // a request may have had an effect
 	last     error // of the last request
-	refusal  error // the last one, unless a later request succeeded
+	refusal  error // the system's latest refusal; nil if a later request succeeded
 }
 
 // move makes the node a member, or ends that. It describes the proof.
@@ -111,7 +111,8 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 			return "", fmt.Errorf("%s cannot start: %w", m.node, err)
 		}
 		var proved bool
-		if proved, seen = m.listed(ctx, adds); proved && (!adds || m.knowsItself(ctx, &seen)) {
+		proved, seen = m.listed(ctx, adds)
+		if proved && (!adds || m.knowsItself(ctx, &seen)) {
 			return seen, m.conclude(run, adds)
 		}
 		clock.Sleep(ctx, pause)
@@ -218,7 +219,7 @@ func (m *mover) undone(ctx context.Context) error {
 	return fmt.Errorf("%w the removal of %s, but %s", ErrUndone, m.node, seen)
 }
 
-// learns reports whether the node has joined without a vote. The lists may leave it out then.
+// learns reports whether the node has joined as a learner, which lists of members may leave out.
 func (m *mover) learns(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, askBound)
 	defer cancel()
@@ -291,7 +292,8 @@ func (m *mover) listed(ctx context.Context, in bool) (proved bool, seen string) 
 		if <-witnesses {
 			count++
 		}
-		if proved = 2*count > len(others); proved {
+		proved = 2*count > len(others)
+		if proved {
 			break
 		}
 	}

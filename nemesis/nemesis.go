@@ -124,7 +124,7 @@ type life struct {
 	skipped bool         // an earlier step has failed, and has said why
 	code    history.Code // why it has no effect
 	bypass  bypass
-	moment  *watch         // at which it strikes; nil: none
+	moment  *watch         // the wait for the moment at which it strikes; nil if there is none
 	ending  errgroup.Group // a step inside that ends it while it waits for a moment
 	// working is the work of a strike that is a worker.
 	working sync.WaitGroup
@@ -286,7 +286,8 @@ func (l *life) apply(ctx context.Context) (struck bool, err error) {
 
 func (l *life) prove(ctx context.Context, prefix string) error {
 	_, works := l.strike.(worker)
-	if l.working.Wait(); works {
+	l.working.Wait()
+	if works {
 		prefix = ""
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), applyBound)
@@ -296,7 +297,7 @@ func (l *life) prove(ctx context.Context, prefix string) error {
 		seen = "could not be measured: " + err.Error()
 	}
 	if bites {
-		bites, seen = l.felt(ctx, seen, prefix != "")
+		bites, seen = l.verifyLinksUsed(ctx, seen, prefix != "")
 	}
 	if bites && prefix == "" && l.moment.came() {
 		bites, seen = l.moment.prove(l.strike, seen)
@@ -327,7 +328,8 @@ func (l *life) end(ctx context.Context) error {
 	}
 	kind := history.OK
 	if !gone {
-		if kind = history.Fail; err != nil {
+		kind = history.Fail
+		if err != nil {
 			seen = strings.TrimSuffix(strings.ReplaceAll(err.Error(), "\n", "; ")+"; "+seen, "; ")
 		}
 		l.say("▌ %s could not be undone: %s", l.kind, seen)
@@ -356,7 +358,8 @@ func (l *life) awaitGone(ctx context.Context) (gone bool, seen string, err error
 		if errors.Is(err, errExited) {
 			return false, seen, err
 		}
-		if clock.Sleep(ctx, gonePoll); ctx.Err() != nil {
+		clock.Sleep(ctx, gonePoll)
+		if ctx.Err() != nil {
 			return false, seen, errors.Join(fmt.Errorf("still not gone after %v", undoBound), err)
 		}
 	}

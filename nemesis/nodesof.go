@@ -218,7 +218,8 @@ func (c *chosenNodes) await(ctx context.Context, name string) ([]string, error) 
 		if len(nodes) > 0 {
 			return nodes, nil
 		}
-		if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
+		clock.Sleep(ctx, conditionPoll)
+		if ctx.Err() != nil {
 			return nil, fmt.Errorf("the step %s has not chosen its nodes yet", name)
 		}
 	}

@@ -162,7 +162,8 @@ func (c *cutLinks) Before(ctx context.Context, e *Env) error {
 		if err != nil {
 			return err
 		}
-		if silent = pick(silent, answered, false); len(silent) == 0 {
+		silent = pick(silent, answered, false)
+		if len(silent) == 0 {
 			return nil
 		}
 	}

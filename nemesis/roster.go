@@ -17,7 +17,7 @@ type Roster struct {
 
 	mu      sync.Mutex
 	seats   map[string]seat
-	upgrade string // the last one, which new members run
+	upgrade string // the name of the latest upgrade; new members run it
 }
 
 // standing is the relation of a node to the cluster. A node goes through these in a circle.
@@ -38,7 +38,7 @@ type seat struct {
 	stale    bool   // the cluster does not have the renewal yet
 	starts   bool   // it is joining, and may run
 	accepted bool   // it is joining or leaving, and the system has agreed
-	answer   string // of the system then
+	answer   string // the system's reply to that request
 	added    int    // how often it got an empty disk
 	declined bool   // its last change did not happen
 	// startsBefore is how often faults had started any node when its removal was last requested.
@@ -114,7 +114,8 @@ func (r *Roster) changes(of string) *cluster.Changes {
 	c := &cluster.Changes{Added: make(map[string]int), Answer: r.seats[of].answer}
 	for _, node := range r.nodes {
 		s := r.seats[node]
-		if c.Added[node] = s.added; node == of || s.standing == member || s.standing == leaving || s.accepted {
+		c.Added[node] = s.added
+		if node == of || s.standing == member || s.standing == leaving || s.accepted {
 			c.Members = append(c.Members, node)
 		}
 	}
@@ -152,7 +153,8 @@ func (e *Env) prepare(ctx context.Context, node string) (starts bool, err error)
 	if s.standing == spare || s.standing == joining && !s.starts {
 		return false, nil
 	}
-	if s.renewal.Joining = s.standing == joining; s.renewal.Joining {
+	s.renewal.Joining = s.standing == joining
+	if s.renewal.Joining {
 		s.renewal.Changes = e.Roster.changes(node)
 	} else if !s.stale {
 		return true, nil

@@ -23,7 +23,7 @@ type round struct {
 	known knownLeaders
 	unmet error // a step that did not go as planned; the steps after it would not test what was intended
 
-	moment *watch // that the last step has waited for; nil: none
+	moment *watch // the wait of the previous step for a moment; nil if it had none
 
 	around     map[string]*life // the faults with steps inside, by their names
 	mark       int              // end of the board when the round began

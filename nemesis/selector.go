@@ -279,7 +279,8 @@ func (p *Picker) prefer(r *Roster, step *Step) {
 	case *Loss, *RateLimit, *Corrupt:
 		p.links = true
 	}
-	if p.passed = r.with(spare, joining, leaving, removed); step.Fault != nil && step.Fault.Kind() == kindAdd {
+	p.passed = r.with(spare, joining, leaving, removed)
+	if step.Fault != nil && step.Fault.Kind() == kindAdd {
 		p.passed = r.with(member)
 	}
 }

@@ -67,7 +67,8 @@ func (h *handOver) Apply(ctx context.Context, e *Env) error {
 		return h.order(ctx, e, leader)
 	})
 	if err != nil && h.from != "" {
-		if h.hindered = e.hindrance(ctx, h.node); h.hindered != "" {
+		h.hindered = e.hindrance(ctx, h.node)
+		if h.hindered != "" {
 			return nil
 		}
 	}
@@ -97,7 +98,8 @@ func (h *handOver) inVain(ctx context.Context, e *Env) error {
 		if err == nil {
 			return nil
 		}
-		if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
+		clock.Sleep(ctx, conditionPoll)
+		if ctx.Err() != nil {
 			return fmt.Errorf("%s, and no other leader took the order: %w", h.hindered, err)
 		}
 	}
@@ -147,7 +149,8 @@ func (l *newLeader) become(ctx context.Context, e *Env, attempt func() error) er
 			if leads, err := l.isLeader(ctx, e); err == nil && leads {
 				return nil
 			}
-			if clock.Sleep(ctx, conditionPoll); ctx.Err() != nil {
+			clock.Sleep(ctx, conditionPoll)
+			if ctx.Err() != nil {
 				if failed != nil {
 					return fmt.Errorf("%s is not the leader: %w", l.node, failed)
 				}

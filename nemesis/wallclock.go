@@ -151,7 +151,8 @@ func (s *shiftClocks) all(ctx context.Context, e *Env, nodes []string, want clus
 			return false, "no process of " + node + " has a clock", nil
 		}
 		for _, c := range clocks {
-			if total++; sameShift(c, want) {
+			total++
+			if sameShift(c, want) {
 				reached++
 			}
 		}

@@ -16,14 +16,14 @@ import (
 
 // watch is one wait for a moment. It lasts until the next step has struck.
 type watch struct {
-	n        *Nemesis
-	moment   *Moment
-	random   *rand.Rand
-	nodes    []string // in a random order, because several may reach the moment at once
-	lookouts map[string]lookout
+	n         *Nemesis
+	moment    *Moment
+	random    *rand.Rand
+	nodes     []string // in a random order, because several may reach the moment at once
+	detectors map[string]detector
 
 	node, saw string    // the node that reached the moment, and how; saw is "" if none did
-	at        time.Time // when the lookout saw it
+	at        time.Time // when the detector saw it
 	lapsed    bool      // the call went on before the kill
 	took      time.Duration
 }
@@ -31,7 +31,7 @@ type watch struct {
 // awaitMoment waits for the moment of a step, and leaves it to the next one. If the step ends a
 // fault, this happens during the wait: the start of a node must not be over before the wait begins.
 func (r *round) awaitMoment(ctx context.Context, step Step, random *rand.Rand) error {
-	w := &watch{n: r.n, moment: step.Until.moment, random: random, lookouts: make(map[string]lookout)}
+	w := &watch{n: r.n, moment: step.Until.moment, random: random, detectors: make(map[string]detector)}
 	r.moment = w
 	if err := w.begin(ctx, &step); err != nil {
 		return err
@@ -58,7 +58,7 @@ func (r *round) awaitMoment(ctx context.Context, step Step, random *rand.Rand) e
 	return err
 }
 
-// begin posts a lookout at each node of the moment.
+// begin starts a detector at each node of the moment.
 func (w *watch) begin(ctx context.Context, step *Step) error {
 	ctx, cancel := context.WithTimeout(ctx, aimBound)
 	defer cancel()
@@ -72,11 +72,11 @@ func (w *watch) begin(ctx context.Context, step *Step) error {
 	}
 	w.random.Shuffle(len(w.nodes), func(i, j int) { w.nodes[i], w.nodes[j] = w.nodes[j], w.nodes[i] })
 	for _, node := range w.nodes {
-		l, err := w.n.lookOut(ctx, w.moment, node)
+		l, err := w.n.newDetector(ctx, w.moment, node)
 		if err != nil {
 			return err
 		}
-		w.lookouts[node] = l
+		w.detectors[node] = l
 	}
 	return nil
 }
@@ -91,7 +91,8 @@ func (w *watch) await(run context.Context, within time.Duration) (err error) {
 	}
 	for ; ctx.Err() == nil; clock.Sleep(ctx, poll) {
 		for _, node := range w.nodes {
-			if w.saw, err = w.lookouts[node].saw(ctx); w.saw != "" {
+			w.saw, err = w.detectors[node].saw(ctx)
+			if w.saw != "" {
 				w.node, w.at = node, time.Now()
 				return w.closeExcept(run, node)
 			} else if err != nil && ctx.Err() == nil {
@@ -99,7 +100,8 @@ func (w *watch) await(run context.Context, within time.Duration) (err error) {
 			}
 		}
 	}
-	switch missing = "none of " + strings.Join(slices.Sorted(slices.Values(w.nodes)), ", ") + " " + missing; {
+	missing = "none of " + strings.Join(slices.Sorted(slices.Values(w.nodes)), ", ") + " " + missing
+	switch {
 	case run.Err() != nil:
 		return fmt.Errorf("the run ended before this became true: %s", missing)
 	case !w.moment.Optional:
@@ -111,9 +113,9 @@ func (w *watch) await(run context.Context, within time.Duration) (err error) {
 }
 
 func (w *watch) closeExcept(ctx context.Context, kept string) (err error) {
-	for node, l := range w.lookouts {
+	for node, l := range w.detectors {
 		if node != kept {
-			delete(w.lookouts, node)
+			delete(w.detectors, node)
 			err = errors.Join(err, l.close(ctx))
 		}
 	}
@@ -155,8 +157,9 @@ func (w *watch) apply(ctx context.Context, s Strike) error {
 		return s.Apply(ctx, e)
 	}
 	killing := nodeset.Each(k.killed(), func(node string) error { return e.Cluster.KillNode(ctx, node) })
-	if w.took = time.Since(w.at); w.holdsFor(s) {
-		still, _ := w.lookouts[w.node].saw(ctx) // without an answer, there is no proof
+	w.took = time.Since(w.at)
+	if w.holdsFor(s) {
+		still, _ := w.detectors[w.node].saw(ctx) // without an answer, there is no proof
 		w.lapsed = still != w.saw
 	}
 	w.end(ctx)

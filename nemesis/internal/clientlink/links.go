@@ -49,11 +49,11 @@ type Hold struct {
 	links         []cluster.Link
 	delay, jitter time.Duration // a delay of 0 is a cut
 	since         time.Time
-	felt          Felt // guarded by of.mu
+	counts        Counts // guarded by of.mu
 }
 
-// Felt is what a Hold did to the clients. A message is the data of one read from a connection.
-type Felt struct {
+// Counts say what a Hold did to the clients. A message is the data of one read from a connection.
+type Counts struct {
 	Held   int // messages that it held up
 	Passed int // those of them that have gone on
 	Late   int // those that went on to a node after their client had hung up
@@ -75,11 +75,11 @@ func (h *Hold) Release() {
 	l.change(func() { l.holds = slices.DeleteFunc(l.holds, func(other *Hold) bool { return other == h }) })
 }
 
-// Felt returns what the fault has done so far. shared is true if another one holds a link too.
-func (h *Hold) Felt() (f Felt, shared bool) {
+// Counts returns what the fault has done so far. shared is true if another one holds a link too.
+func (h *Hold) Counts() (f Counts, shared bool) {
 	h.of.mu.Lock()
 	defer h.of.mu.Unlock()
-	return h.felt, slices.ContainsFunc(h.of.holds, func(other *Hold) bool {
+	return h.counts, slices.ContainsFunc(h.of.holds, func(other *Hold) bool {
 		return other != h && slices.ContainsFunc(h.links, other.has)
 	})
 }
@@ -111,7 +111,7 @@ func (l *Links) Note(e history.Event) {
 	for _, h := range l.holds {
 		struck := h.has(requests(e.Node)) || h.has(answers(e.Node))
 		if struck && began.After(h.since) && (h.delay == 0 || time.Since(began) < h.delay-h.jitter) {
-			h.felt.Around++
+			h.counts.Around++
 		}
 	}
 }
@@ -134,7 +134,7 @@ func (l *Links) send(link cluster.Link, data []byte) message {
 	defer l.mu.Unlock()
 	for _, h := range l.holds {
 		if h.has(link) && len(data) > 0 {
-			h.felt.Held++
+			h.counts.Held++
 			m.heldBy = append(m.heldBy, h)
 		}
 	}
@@ -177,9 +177,9 @@ func (l *Links) passed(m message, late bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, h := range m.heldBy {
-		h.felt.Passed++
+		h.counts.Passed++
 		if late {
-			h.felt.Late++
+			h.counts.Late++
 		}
 	}
 }

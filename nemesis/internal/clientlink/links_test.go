@@ -69,8 +69,8 @@ func await(t *testing.T, what string, holds func() bool) {
 	}
 }
 
-func felt(h *Hold) Felt {
-	f, _ := h.Felt()
+func counts(h *Hold) Counts {
+	f, _ := h.Counts()
 	return f
 }
 
@@ -83,7 +83,7 @@ func TestHold_LateRequest(t *testing.T) {
 	if got := read(client, time.Minute); got != "news" {
 		t.Fatalf("the other direction brings %q", got)
 	}
-	await(t, "the request is held", func() bool { return felt(first).Held == 1 })
+	await(t, "the request is held", func() bool { return counts(first).Held == 1 })
 	client.Close()
 	first.Release()
 	write(t, server, "for a client that is gone")
@@ -94,7 +94,7 @@ func TestHold_LateRequest(t *testing.T) {
 	if got := read(server, time.Minute); got != "request" {
 		t.Errorf("after the cut the node reads %q", got)
 	}
-	await(t, "the request is counted", func() bool { return felt(second).Passed == 1 })
+	await(t, "the request is counted", func() bool { return counts(second).Passed == 1 })
 }
 
 func TestHold_Delay(t *testing.T) {
@@ -144,12 +144,12 @@ func TestNote_Around(t *testing.T) {
 	done(0, "n1", history.OK) // sent before the cut
 	done(1, "n1", history.Info)
 	done(2, "n3", history.OK)
-	if n := felt(cut).Around + felt(slow).Around; n != 0 {
+	if n := counts(cut).Around + counts(slow).Around; n != 0 {
 		t.Errorf("%d operations seem to go around the proxies", n)
 	}
 	done(3, "n1", history.OK)
 	done(4, "n2", history.OK)
-	if felt(cut).Around != 1 || felt(slow).Around != 1 {
-		t.Errorf("%+v and %+v, want one operation around each", felt(cut), felt(slow))
+	if counts(cut).Around != 1 || counts(slow).Around != 1 {
+		t.Errorf("%+v and %+v, want one operation around each", counts(cut), counts(slow))
 	}
 }

@@ -62,7 +62,7 @@ type Reader struct {
 	Lists
 
 	health.Reads            // what Read has shown about the nodes
-	mu           sync.Mutex // guards Free and Served while several lookers read
+	mu           sync.Mutex // guards Free and Served while several readers read
 }
 
 // Scratch is a key for what a run tries out before its history begins. No check knows it.
@@ -96,13 +96,14 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	left := func() time.Duration { return max(time.Until(limit), r.Limit) }
 	system, shows := r.System.(systems.State)
 	if !shows {
-		if r.readyAgain(alive); r.Troubled {
+		r.readyAgain(alive)
+		if r.Troubled {
 			r.Complete = nil // the nodes that have the writes may be those that are missing
 		}
 		if !r.settled(alive, left()) {
 			return nil
 		}
-		return r.lookThroughAll(alive, process)
+		return r.readThroughAll(alive, process)
 	}
 	reached, err := r.recovered(alive)
 	if err != nil || !r.settled(alive, left()) || cutShort(alive) {
@@ -115,7 +116,7 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	if alive.Err() != nil {
 		return nil // there will be no leader to ask
 	}
-	_, missing, err := r.finalLooks(alive, process, func(ctx context.Context) ([]string, error) {
+	_, missing, err := r.finalReads(alive, process, func(ctx context.Context) ([]string, error) {
 		leader, err := r.Observer.Leader(ctx)
 		if err != nil {
 			return nil, err
@@ -126,7 +127,7 @@ func (r *Reader) Read(ctx context.Context, process history.Process) error {
 		return []string{leader}, nil
 	})
 	if r.Kind.Drains || !r.Troubled { // the states show neither lost messages nor that clients are served
-		r.notLookedAt(missing)
+		r.reportUnread(missing)
 	}
 	return err
 }
@@ -200,15 +201,15 @@ func (r *Reader) settled(ctx context.Context, within time.Duration) bool {
 	return true
 }
 
-// lookThroughAll reads every key through every node, and records how many keys it read. A run ends
+// readThroughAll reads every key through every node, and records how many keys it read. A run ends
 // with it if the system does not show the state of a node.
-func (r *Reader) lookThroughAll(ctx context.Context, process history.Process) error {
+func (r *Reader) readThroughAll(ctx context.Context, process history.Process) error {
 	nodes := slices.DeleteFunc(r.serving(), func(node string) bool { return r.Observer.Exited(ctx, node) })
-	read, missing, err := r.finalLooks(ctx, process, func(context.Context) ([]string, error) { return nodes, nil })
+	read, missing, err := r.finalReads(ctx, process, func(context.Context) ([]string, error) { return nodes, nil })
 	if err != nil {
 		return err
 	}
-	r.notLookedAt(missing)
+	r.reportUnread(missing)
 	_, err = r.Recorder.Record(history.Event{
 		Process: history.Observer, Kind: history.Info, F: history.FinalLooks, Value: history.Encode(read),
 	})
@@ -332,9 +333,8 @@ func (r *Reader) note(p history.Process, node string, outcome history.Kind) {
 	r.Free, r.Served[node] = max(r.Free, p+1), r.Served[node] || outcome == history.OK
 }
 
-// notLookedAt records why the final looks did not come to their end. Nothing is missing if it is
-// empty.
-func (r *Reader) notLookedAt(missing string) {
+// reportUnread records why the final reads are incomplete. It does nothing if missing is empty.
+func (r *Reader) reportUnread(missing string) {
 	if missing != "" {
 		r.notReady("", missing)
 	}

@@ -13,21 +13,21 @@ import (
 	"schism/workload"
 )
 
-// A read may take a heartbeat or two, and a run may have a thousand keys. So further lookers help
+// A read may take a heartbeat or two, and a run may have a thousand keys. So further readers help
 // the first one if that is still far from its end after a second.
 const (
 	helpAfter   = time.Second
 	helpFrom    = 30 // keys that are left
-	mostLookers = 8
+	mostReaders = 8
 )
 
 // readKeys reads each key once, and returns how many it has read. It ends at the first that fails.
-func (l *looker) readKeys(ctx context.Context) (read int, missing string, err error) {
+func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var taken, done atomic.Int64
 	var failed sync.Once
-	next := func(by *looker) bool {
+	next := func(by *keyReader) bool {
 		i := int(taken.Add(1)) - 1
 		if i >= len(l.Keys) {
 			return false
@@ -41,11 +41,11 @@ func (l *looker) readKeys(ctx context.Context) (read int, missing string, err er
 		}
 		return ctx.Err() == nil
 	}
-	var helpers []*looker
+	var helpers []*keyReader
 	var group sync.WaitGroup
 	for began := time.Now(); next(l); {
-		for time.Since(began) > helpAfter && len(l.Keys)-int(taken.Load()) >= helpFrom && 1+len(helpers) < l.lookers() {
-			helper := l.newLooker(l.through)
+		for time.Since(began) > helpAfter && len(l.Keys)-int(taken.Load()) >= helpFrom && 1+len(helpers) < l.maxReaders() {
+			helper := l.newKeyReader(l.through)
 			helper.timeout, helpers = l.timeout, append(helpers, helper)
 			group.Go(func() {
 				defer helper.close()
@@ -64,14 +64,14 @@ func (l *looker) readKeys(ctx context.Context) (read int, missing string, err er
 	return int(done.Load()), missing, err
 }
 
-// lookers returns how many may read side by side. That is one if later reads depend on theirs.
-func (r *Reader) lookers() int {
+// maxReaders returns how many may read side by side. That is one if later reads depend on theirs.
+func (r *Reader) maxReaders() int {
 	_, resumes := r.Generator.(resumer)
 	_, delivers := r.Generator.(workload.Deliverer)
 	if resumes || delivers || r.Kind.Drains || r.Eventual {
 		return 1
 	}
-	return min(r.Clients, mostLookers)
+	return min(r.Clients, mostReaders)
 }
 
 // newProcess returns the number of the next read.

@@ -16,7 +16,7 @@ import (
 
 // await reads the keys in turn that still lack something, until nothing new has come for long. It
 // returns these keys: what they lack is lost, which the checker proves.
-func (l *looker) await(ctx context.Context) (lacking []string, missing string, err error) {
+func (l *keyReader) await(ctx context.Context) (lacking []string, missing string, err error) {
 	lacking = slices.DeleteFunc(slices.Clone(l.Keys), l.whole)
 	for news := time.Now(); len(lacking) > 0 && wait.For(ctx, max(finalPoll, time.Since(news)/8)); {
 		patience := l.Limit
@@ -31,7 +31,8 @@ func (l *looker) await(ctx context.Context) (lacking []string, missing string, e
 				return lacking, missing, err
 			}
 		}
-		if lacking = slices.DeleteFunc(lacking, l.whole); len(l.seen) > seen {
+		lacking = slices.DeleteFunc(lacking, l.whole)
+		if len(l.seen) > seen {
 			news = time.Now()
 		} else if last {
 			break
@@ -45,7 +46,7 @@ func (r *Reader) mayLag() bool { return r.Eventual || r.Complete != nil }
 
 // whole reports whether all messages have come out of a key, and all nodes have shown what they
 // must.
-func (l *looker) whole(key string) bool {
+func (l *keyReader) whole(key string) bool {
 	if l.undelivered(key) {
 		return false
 	}
@@ -62,19 +63,19 @@ func (l *looker) whole(key string) bool {
 	return !l.Eventual || l.agreed(key)
 }
 
-func (l *looker) undelivered(key string) bool {
+func (l *keyReader) undelivered(key string) bool {
 	d, delivers := l.Generator.(workload.Deliverer)
 	return delivers && d.Undelivered(key) > 0
 }
 
 // tail returns the offset of the last record of a log that a node has shown, or -1.
-func (l *looker) tail(key string) int64 {
+func (l *keyReader) tail(key string) int64 {
 	return slices.Max(slices.AppendSeq([]int64{-1}, maps.Values(l.reached[key])))
 }
 
 // next returns the next read of a key through a node. One consumer reads a log through all nodes.
 // It goes back to its last record at a node that has not shown it, because that node may lack it.
-func (l *looker) next(node, key string) workload.Op {
+func (l *keyReader) next(node, key string) workload.Op {
 	g, resumes := l.Generator.(resumer)
 	if !resumes {
 		return l.Kind.Look(key)
@@ -87,7 +88,7 @@ func (l *looker) next(node, key string) workload.Op {
 }
 
 // noteRecords keeps how far a node has come in a log. A node that has compacted it is not behind.
-func (l *looker) noteRecords(node, key string, a workload.Answer) {
+func (l *keyReader) noteRecords(node, key string, a workload.Answer) {
 	if l.reached[key] == nil {
 		l.reached[key] = make(map[string]int64)
 	}
@@ -104,7 +105,7 @@ func (l *looker) noteRecords(node, key string, a workload.Answer) {
 
 // agreed reports whether all nodes have shown the same value of a key, with every acknowledged
 // change. The elements of a list may have any order.
-func (l *looker) agreed(key string) bool {
+func (l *keyReader) agreed(key string) bool {
 	values := make(map[string]bool)
 	for _, v := range l.shown[key] {
 		if c, ok := l.Generator.(workload.Converger); ok && !c.Complete(key, v) {
@@ -120,7 +121,7 @@ func (l *looker) agreed(key string) bool {
 }
 
 // noteShown keeps the value that a node has shown. A new one is progress.
-func (l *looker) noteShown(node, key string, v history.Value) {
+func (l *keyReader) noteShown(node, key string, v history.Value) {
 	if l.shown[key] == nil {
 		l.shown[key] = make(map[string]history.Value)
 	}

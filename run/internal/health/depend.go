@@ -151,8 +151,8 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 	return len(o.failures) == 0 && p.err == nil
 }
 
-// awaitBriefly is await for the time of a few failovers. That proves nothing, so it has failures
-// only after an interrupt.
+// awaitBriefly is like await, but gives up after the time of a few failovers. Such a short wait
+// proves nothing, so it returns failures only after an interrupt.
 func (p *prober) awaitBriefly(ctx context.Context, what string, began time.Time, round func() []failure) outcome {
 	const pause = 100 * time.Millisecond
 	pending.Next(ctx, what)

@@ -35,9 +35,9 @@ type Monitor struct {
 	Readers, Writers []string      // the nodes at which clients may read, and write
 	Slowest          time.Duration // of the system's start and of its time-outs
 
-	Crashed   func(node string) bool // it has exited by itself at some time
+	Crashed   func(node string) bool // reports whether a node has ever exited by itself
 	Disturbed func() bool            // something has happened to the cluster that no fault ordered
-	Share     func() float64         // of a processor that a busy process gets now; 1 on an idle machine
+	Share     func() float64         // the share of a processor that a busy process gets; 1 if idle
 
 	Service
 }
@@ -109,7 +109,7 @@ func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 	if i := slices.IndexFunc(members, gone); i >= 0 {
 		return "", fmt.Errorf("%s has exited", members[i])
 	}
-	late := m.notFollowing(ctx) // the second reason: it also complains if the time ends between two polls
+	late := m.notFollowing(ctx) // ranks second, because a time-out between two polls also sets it
 	return cmp.Or(m.notResumed(m.at(reads), m.at(writes)), late), nil
 }
 

@@ -22,7 +22,7 @@ const (
 	Promptly = 250 * time.Millisecond
 )
 
-// wholeCluster stands in the place of a node.
+// wholeCluster replaces the name of a node in a failure of the whole cluster.
 const wholeCluster = ""
 
 // failure is why a node, or the whole cluster, does not serve. Its zero value means that it does.
@@ -30,7 +30,7 @@ type failure struct {
 	node    string
 	why     string
 	unready bool   // it fails the readiness check
-	dead    bool   // it does, or it serves no reads although it owes them
+	dead    bool   // it is unready, or refuses the reads that it served before the faults
 	doubt   string // why the system may not be the cause
 }
 
@@ -40,15 +40,15 @@ type prober struct {
 	*Monitor
 	End
 	thorough bool // it asks all nodes, and writes
-	// last is true in the round before a report. That one swaps the used and the unused keys, in case
-	// a key is the cause: a list may be too long, or a client may know only some keys. The history
-	// has none of its operations.
+	// last is true in the round before a report. That round swaps the used and the unused keys, in
+	// case a key is the cause: a list may be too long, or a client may know only some keys. None of
+	// its operations go into the history.
 	last   bool
 	random *rand.Rand
 	err    error // from writing the history
 
 	prompt, late int // the answers of this round that came promptly, and all other outcomes
-	answers      int // of this round, even late ones
+	answers      int // how many requests of this round got any answer
 }
 
 // unheard reports whether a fault has restarted the node, and it has served none of the last reads.
@@ -120,7 +120,7 @@ func (p *prober) askInTurn(ctx context.Context, nodes []string, k kind) (f failu
 func (p *prober) ofNode(ctx context.Context, node string, check bool) failure {
 	if check {
 		if err := p.ready(ctx, node); err != nil {
-			// A read is the second witness against the readiness check, which may itself be broken.
+			// The readiness check may itself be broken, so a read must fail too.
 			if p.Observer.Layout.Serves(node) && p.refusal(ctx, node, reads) == "" {
 				return failure{}
 			}
@@ -176,7 +176,8 @@ func (p *prober) refusal(ctx context.Context, node string, k kind) (why string) 
 	why = "it was not asked"
 	for range len(p.Observer.Nodes) + 1 {
 		op, from, ok := p.operation(k)
-		if workload.Prepare(ctx, client); !ok || ctx.Err() != nil || p.err != nil {
+		workload.Prepare(ctx, client)
+		if !ok || ctx.Err() != nil || p.err != nil {
 			break
 		}
 		a, took := p.do(client, node, op, k == reads && !p.last)
@@ -195,7 +196,8 @@ func (p *prober) refusal(ctx context.Context, node string, k kind) (why string) 
 			p.of(k).now[node] = true
 			return ""
 		}
-		if why = a.Error; !answered || a.Kind != history.Fail {
+		why = a.Error
+		if !answered || a.Kind != history.Fail {
 			break
 		}
 	}
@@ -235,7 +237,8 @@ func DrawWrite(from workload.Generator, random *rand.Rand) (op workload.Op, ok b
 	const draws = 1000 // enough for any share that made a write in the run
 	for range draws {
 		if next := from.Next(random); kindOf(next.F, next.Value) == writes && !next.Abort {
-			if op, ok = next, true; op.F != history.CAS { // a node may refuse a cas without a write
+			op, ok = next, true
+			if op.F != history.CAS { // a node may refuse a cas without a write
 				break
 			}
 		}

@@ -64,8 +64,8 @@ const (
 	recoveryPoll = 2 * time.Second
 	// LeastShare is the share of a processor below which the wait would take too long.
 	LeastShare = 0.25
-	// promptShare is what counts at least while the nodes answer at once. However long the queue of
-	// the machine is, they get their turns.
+	// promptShare is the least share of the wait that counts while the nodes answer at once. Prompt
+	// answers show that they get processor time, however busy the machine is.
 	promptShare = 0.5
 )
 
@@ -161,7 +161,7 @@ func (p *prober) report(ctx context.Context, o outcome) {
 		case f.node == wholeCluster:
 			i.What = "the cluster " + i.What
 		case whole && !restart:
-			continue // it needs the others
+			continue // a single node cannot serve while the whole cluster does not
 		default:
 			i.LastLine = p.LastWords(f.node)
 		}

@@ -33,22 +33,22 @@ type Service struct {
 	Direct bool
 
 	mu      sync.Mutex
-	calls   map[history.Process]history.Event // that are open
+	calls   map[history.Process]history.Event // the invocations that have no completion yet
 	kinds   map[kind]*served
 	faulted bool
 	fault   time.Duration         // time of the last event of a fault
 	active  map[int]time.Duration // when each fault struck, by its ID
-	longest time.Duration         // of all faults
+	longest time.Duration         // how long the longest fault lasted
 	harmed  bool                  // a fault may have left damage behind
 	away    map[string]bool       // the nodes that a fault has stopped or cut off since they joined
 	// writers has the fastest write of each node that was sent after the last event of a fault.
 	writers map[string]time.Duration
 }
 
-// served is what the nodes did about one kind.
+// served records how the nodes have served one kind of operation.
 type served struct {
 	last  map[string]time.Duration // when each node last succeeded
-	now   map[string]bool          // its last operation did, and was sent after the last fault
+	now   map[string]bool          // each node's latest operation succeeded, and began after the last fault
 	early []string                 // the nodes of the successes before the first fault, in order
 }
 
@@ -107,7 +107,7 @@ const mostEarly = 10_000
 func (s *Service) Fault(f history.Fault, at time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if f.Phase == history.FaultProof { // it changes nothing
+	if f.Phase == history.FaultProof { // a measurement does not disturb the system
 		return
 	}
 	if s.active == nil {

@@ -81,7 +81,8 @@ func (c *Cluster) StartNode(_ context.Context, name string) error {
 	crashes, line := false, "started"
 	c.with(func() {
 		n := c.nodes[name]
-		if crashes = n.crashes; crashes {
+		crashes = n.crashes
+		if crashes {
 			line = "cannot read the data"
 			return
 		}
@@ -91,7 +92,8 @@ func (c *Cluster) StartNode(_ context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if _, err = fmt.Fprintln(log, line); crashes {
+	_, err = fmt.Fprintln(log, line)
+	if crashes {
 		c.spec.Report(cluster.Exit{Status: "exit status 1", Words: line}.Incident(name))
 	}
 	return errors.Join(err, log.Close())

@@ -119,10 +119,12 @@ func (c *Cluster) write(op workload.Op) (a workload.Answer) {
 		b.last = make(map[string]workload.Op)
 	}
 	b.last[key] = op
-	if b.count++; b.failure == WrongKey && b.count%3 == 0 {
+	b.count++
+	if b.failure == WrongKey && b.count%3 == 0 {
 		return c.misplace(op, key)
 	}
-	switch a = c.commit(op); {
+	a = c.commit(op)
+	switch {
 	case a.Kind != history.OK:
 	case b.failure == AppliesTwice && written:
 		c.commit(before)
@@ -157,7 +159,8 @@ func (c *Cluster) commit(op workload.Op) workload.Answer {
 func (c *Cluster) misplace(op workload.Op, key string) workload.Answer {
 	a, _ := c.try(c.nodes[c.leader].data, op)
 	other := slices.Min(slices.Collect(maps.Keys(c.broken.last)))
-	if op.Key = other; op.F == history.Txn {
+	op.Key = other
+	if op.F == history.Txn {
 		parts, _ := history.SplitTxn(op.Value)
 		for i := range parts {
 			if parts[i].Register == key {

@@ -156,7 +156,8 @@ func (c *Cluster) step() {
 		if c.served(name) {
 			n.term, n.leader = c.term, c.leader
 			c.apply(n)
-			if n.lists = c.members; c.has(restartForgets) && n.starts > 1 {
+			n.lists = c.members
+			if c.has(restartForgets) && n.starts > 1 {
 				n.lists = c.founders()
 			}
 		}

@@ -3,7 +3,7 @@ package observer
 import "fmt"
 
 // Astray describes a node that does not follow the leader, although a majority does. It returns ""
-// for all other nodes, and for one that has never named a leader: it may not be made for that.
+// for all other nodes, and for one that has never named a leader: it may be unable to do so.
 func (o *Observer) Astray(node string) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()

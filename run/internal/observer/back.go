@@ -53,7 +53,8 @@ func (o *Observer) AwaitApplied(ctx context.Context, nodes ...string) error {
 	what := strings.Join(nodes, ", ") + " to answer and to apply what is committed"
 	return o.await(ctx, what, func(seen map[string]sighting) bool {
 		leader, led := seen[leaderOf(seen)]
-		if led = led && !leader.status.CommitUnknown; led && !known {
+		led = led && !leader.status.CommitUnknown
+		if led && !known {
 			committed, known = leader.committed(), true
 		}
 		return led && !slices.ContainsFunc(nodes, func(node string) bool {

@@ -192,7 +192,7 @@ func (o *Observer) watchNode(ctx context.Context, node string) error {
 	_, costly := o.System.(systems.Costly) // its answers are slow on an idle machine, too
 	asked := time.Now()                    // start of the time without an answer
 	for {
-		role := o.look(ctx, node)
+		role := o.pollOnce(ctx, node)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -262,8 +262,8 @@ func (o *Observer) rivalled(node string, role history.Role) bool {
 	return false
 }
 
-// look polls one node once.
-func (o *Observer) look(ctx context.Context, node string) history.Role {
+// pollOnce asks one node for its role.
+func (o *Observer) pollOnce(ctx context.Context, node string) history.Role {
 	ctx, cancel := context.WithTimeout(ctx, o.polling.bound)
 	defer cancel()
 	s, err := o.System.Status(ctx, cluster.Node{Name: node, Cluster: o.Cluster})

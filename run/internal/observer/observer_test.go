@@ -267,8 +267,8 @@ func TestObserver_NewestLeaderWithoutTerms(t *testing.T) {
 		{"leader", "leader", "n1"},
 	} {
 		node.set(0, map[string]history.Role{"n1": {Role: c.n1}, "n2": {Role: c.n2}})
-		o.look(t.Context(), "n1")
-		o.look(t.Context(), "n2")
+		o.pollOnce(t.Context(), "n1")
+		o.pollOnce(t.Context(), "n2")
 		if got := leaderOf(o.seen); got != c.want {
 			t.Errorf("n1 %s, n2 %s: %q leads, want %q", c.n1, c.n2, got, c.want)
 		}
@@ -294,7 +294,7 @@ func TestObserver_LastLeaders(t *testing.T) {
 		}
 		node.set(0, roles)
 		for _, n := range o.Nodes {
-			o.look(t.Context(), n)
+			o.pollOnce(t.Context(), n)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		leader, former, err := o.LastLeaders(ctx)
@@ -304,7 +304,7 @@ func TestObserver_LastLeaders(t *testing.T) {
 		}
 		if i == 0 {
 			node.set(0, map[string]history.Role{})
-			o.look(t.Context(), "n3")
+			o.pollOnce(t.Context(), "n3")
 			o.RecordTo(func(history.Event) error { return nil })
 		}
 	}

@@ -45,7 +45,7 @@ func (o *outlet) Do(_ context.Context, op workload.Op) workload.Answer {
 }
 
 // A queue is emptied as long as it has something new, and its end has a reason.
-func TestFinalLooks_EmptiesQueue(t *testing.T) {
+func TestFinalReads_EmptiesQueue(t *testing.T) {
 	const limit = 300 * time.Millisecond
 	message := func(n int) workload.Answer { return workload.Answer{Kind: history.OK, Value: history.Int(int64(n))} }
 	empty := workload.Answer{Kind: history.OK, Value: history.Nil}
@@ -85,11 +85,11 @@ func TestFinalLooks_EmptiesQueue(t *testing.T) {
 					r.Generator = workload.NewBroker(workload.Options{Keys: 1})
 					r.Generator.Done(workload.Op{F: history.Enqueue, Key: "x", Value: history.Int(1)}, message(1))
 				}
-				looks, missing, err := r.finalLooks(t.Context(), 1,
+				counts, missing, err := r.finalReads(t.Context(), 1,
 					func(context.Context) ([]string, error) { return []string{"n1"}, nil })
-				if err != nil || !strings.Contains(missing, c.missing) || (missing == "") != (looks.Read == 1) ||
+				if err != nil || !strings.Contains(missing, c.missing) || (missing == "") != (counts.Read == 1) ||
 					(missing == "") != (c.missing == "") || driver.n < c.asked {
-					t.Errorf("%+v after %d dequeues, missing %q, error %v", looks, driver.n, missing, err)
+					t.Errorf("%+v after %d dequeues, missing %q, error %v", counts, driver.n, missing, err)
 				}
 			})
 		})
@@ -97,7 +97,7 @@ func TestFinalLooks_EmptiesQueue(t *testing.T) {
 }
 
 // The time for late messages runs for all queues together, and not for one after the other.
-func TestFinalLooks_QueuesInTurn(t *testing.T) {
+func TestFinalReads_QueuesInTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ok := workload.Answer{Kind: history.OK, Value: history.Nil}
 		driver := &outlet{next: func(int) workload.Answer { return ok }}
@@ -106,10 +106,10 @@ func TestFinalLooks_QueuesInTurn(t *testing.T) {
 		for i, key := range r.Keys {
 			r.Generator.Done(workload.Op{F: history.Enqueue, Key: key, Value: history.Int(int64(i))}, ok)
 		}
-		looks, missing, err := r.finalLooks(t.Context(), 1,
+		counts, missing, err := r.finalReads(t.Context(), 1,
 			func(context.Context) ([]string, error) { return []string{"n1"}, nil })
-		if err != nil || missing != "" || looks.Read != 2 || !strings.HasPrefix(driver.keys, "xyxy") {
-			t.Errorf("%+v after dequeues from %s, missing %q, error %v", looks, driver.keys, missing, err)
+		if err != nil || missing != "" || counts.Read != 2 || !strings.HasPrefix(driver.keys, "xyxy") {
+			t.Errorf("%+v after dequeues from %s, missing %q, error %v", counts, driver.keys, missing, err)
 		}
 	})
 }
@@ -139,7 +139,7 @@ func (c muteClient) Do(ctx context.Context, op workload.Op) workload.Answer {
 
 // A node without answers delays the run only once, and is no part of a valid run. If it answers in
 // the end, all its keys are read.
-func TestFinalLooks_SilentNode(t *testing.T) {
+func TestFinalReads_SilentNode(t *testing.T) {
 	for name, c := range map[string]struct {
 		wakes   int
 		missing string
@@ -154,10 +154,10 @@ func TestFinalLooks_SilentNode(t *testing.T) {
 				for i := range 50 {
 					r.Keys = append(r.Keys, fmt.Sprint("k", i))
 				}
-				looks, missing, err := r.finalLooks(t.Context(), 1,
+				counts, missing, err := r.finalReads(t.Context(), 1,
 					func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
-				if err != nil || missing != c.missing || looks.Read != 50 || driver.asked["n1"] != 50 {
-					t.Errorf("%+v, missing %q, error %v, asked %v", looks, missing, err, driver.asked)
+				if err != nil || missing != c.missing || counts.Read != 50 || driver.asked["n1"] != 50 {
+					t.Errorf("%+v, missing %q, error %v, asked %v", counts, missing, err, driver.asked)
 				}
 				if late := driver.asked["n2"]; c.wakes > 0 && late != 50+c.wakes-1 || late > 53 {
 					t.Errorf("n2 was asked %d times", late)
@@ -180,19 +180,19 @@ func (s sluggish) Do(ctx context.Context, _ workload.Op) workload.Answer {
 	}
 }
 
-func TestFinalLooks_LongerThanTimeout(t *testing.T) {
+func TestFinalReads_LongerThanTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := readerOf("register", func(string) workload.Client { return sluggish(time.Second) }, 30*time.Second, "x", "y")
-		looks, missing, err := r.finalLooks(t.Context(), 1,
+		counts, missing, err := r.finalReads(t.Context(), 1,
 			func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
-		if err != nil || missing != "" || looks.Read != 2 {
-			t.Errorf("%+v, missing %q, error %v", looks, missing, err)
+		if err != nil || missing != "" || counts.Read != 2 {
+			t.Errorf("%+v, missing %q, error %v", counts, missing, err)
 		}
 	})
 }
 
 // The time for a node that fails slowly does not grow with the number of keys.
-func TestFinalLooks_SlowFailures(t *testing.T) {
+func TestFinalReads_SlowFailures(t *testing.T) {
 	const keys, limit, timeout = 1000, 30 * time.Second, 6 * time.Second
 	for name, c := range map[string]struct {
 		from, to int // the reads that fail
@@ -219,11 +219,11 @@ func TestFinalLooks_SlowFailures(t *testing.T) {
 				for r.Timeout = timeout; len(r.Keys) < keys; {
 					r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
 				}
-				looks, missing, err := r.finalLooks(t.Context(), 1,
+				counts, missing, err := r.finalReads(t.Context(), 1,
 					func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
 				took := time.Since(began)
-				if err != nil || missing != c.missing || looks.Read != keys || served != c.served || took > 2*limit {
-					t.Errorf("%+v in %v, %d at n2, missing %q, error %v", looks, took, served, missing, err)
+				if err != nil || missing != c.missing || counts.Read != keys || served != c.served || took > 2*limit {
+					t.Errorf("%+v in %v, %d at n2, missing %q, error %v", counts, took, served, missing, err)
 				}
 			})
 		})
@@ -231,7 +231,7 @@ func TestFinalLooks_SlowFailures(t *testing.T) {
 }
 
 // A node that misses one answer still gets the time to agree with the others.
-func TestFinalLooks_LateNodeConverges(t *testing.T) {
+func TestFinalReads_LateNodeConverges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var last history.Value
 		began := time.Now()
@@ -247,7 +247,7 @@ func TestFinalLooks_LateNodeConverges(t *testing.T) {
 		}}}
 		r := readerOf("register", func(node string) workload.Client { return nodes[node] }, 30*time.Second, "x")
 		r.Eventual = true
-		_, missing, err := r.finalLooks(t.Context(), 1,
+		_, missing, err := r.finalReads(t.Context(), 1,
 			func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
 		if err != nil || missing != "" || !history.IsNil(last) {
 			t.Errorf("the last read at n2 has %s; missing %q, error %v", last, missing, err)
@@ -270,7 +270,7 @@ func (n *notebook) Record(e history.Event) (history.Event, error) {
 
 // Slow reads of many keys go on side by side. Each node still reads each key once, also one that
 // was silent at first.
-func TestFinalLooks_SideBySide(t *testing.T) {
+func TestFinalReads_SideBySide(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const keys, each = 400, 100 * time.Millisecond
 		began, book := time.Now(), new(notebook)
@@ -283,11 +283,11 @@ func TestFinalLooks_SideBySide(t *testing.T) {
 		for r.Recorder, r.Timeout, r.Clients = book, time.Second, 4; len(r.Keys) < keys; {
 			r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
 		}
-		looks, missing, err := r.finalLooks(t.Context(), 1,
+		counts, missing, err := r.finalReads(t.Context(), 1,
 			func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
 		took := time.Since(began)
-		if err != nil || missing != "" || looks.Read != keys || took < keys*each/4 || took > keys*each/3 {
-			t.Errorf("%+v in %v, missing %q, error %v", looks, took, missing, err)
+		if err != nil || missing != "" || counts.Read != keys || took < keys*each/4 || took > keys*each/3 {
+			t.Errorf("%+v in %v, missing %q, error %v", counts, took, missing, err)
 		}
 		read, processes := make(map[string]bool), make(map[history.Process]bool)
 		for _, e := range book.events {

@@ -17,31 +17,31 @@ import (
 	"schism/workload"
 )
 
-// finalLooks reads the whole content of each key that clients used once more, as an ordinary client
+// finalReads reads the whole content of each key that clients used once more, as an ordinary client
 // does. The other keys can have lost nothing. The function through returns the nodes to ask.
-// finalLooks goes on as long as it learns something new. If that ends too early, missing says what
+// finalReads goes on as long as it learns something new. If that ends too early, missing says what
 // it waited for.
-func (r *Reader) finalLooks(
+func (r *Reader) finalReads(
 	ctx context.Context, process history.Process, through func(context.Context) ([]string, error),
-) (looks history.Looks, missing string, err error) {
+) (counts history.Looks, missing string, err error) {
 	if _, resumes := r.Generator.(resumer); r.Kind.Look == nil && !resumes {
-		return looks, "", nil
+		return counts, "", nil
 	}
 	r.Free = process
-	l := r.newLooker(through)
+	l := r.newKeyReader(through)
 	defer l.close()
 	pending.Next(ctx, "the final reads")
-	looks.Keys = len(r.Keys)
-	if looks.Read, missing, err = l.readKeys(ctx); err != nil || missing != "" || ctx.Err() != nil {
-		return looks, missing, err // after an interrupt, another incident says why
+	counts.Keys = len(r.Keys)
+	if counts.Read, missing, err = l.readKeys(ctx); err != nil || missing != "" || ctx.Err() != nil {
+		return counts, missing, err // after an interrupt, another incident says why
 	}
 	if err = l.rejoin(ctx); err != nil {
-		return looks, "", err
+		return counts, "", err
 	}
 	lacking, missing, err := l.await(ctx)
 	if err != nil || missing != "" || ctx.Err() != nil {
-		looks.Read -= len(lacking)
-		return looks, missing, err
+		counts.Read -= len(lacking)
+		return counts, missing, err
 	}
 	_, consumes := r.Generator.(workload.Consumer)
 	if consumes || r.Eventual {
@@ -52,32 +52,32 @@ func (r *Reader) finalLooks(
 	l.final = true
 	for _, key := range lacking {
 		if missing, err = l.read(ctx, key); err != nil || missing != "" {
-			return looks, missing, err
+			return counts, missing, err
 		}
 	}
 	l.final = consumes || r.Eventual // else a late node has had no time to settle
 	for _, node := range slices.Sorted(maps.Keys(l.late)) {
-		if missing, err = l.lookLate(ctx, node); err != nil || missing != "" {
-			return looks, missing, err
+		if missing, err = l.readLate(ctx, node); err != nil || missing != "" {
+			return counts, missing, err
 		}
 	}
-	return looks, "", nil
+	return counts, "", nil
 }
 
-// resumer is a Generator whose final looks depend on its state, such as a workload.Consumer.
+// resumer is a Generator whose final reads depend on its state, such as a workload.Consumer.
 type resumer interface{ Rest(key string) workload.Op }
 
-// looker makes the final looks.
-type looker struct {
+// keyReader reads keys one at a time, with one client for each node.
+type keyReader struct {
 	*Reader
 	timeout  time.Duration // of one read; it grows if no node answers in time
 	through  func(context.Context) ([]string, error)
 	clients  map[string]workload.Client // by node
-	failures map[string]uint            // of each node, in a row
+	failures map[string]uint            // how many reads in a row have failed at each node
 	seen     map[string]bool            // what was taken out of a queue
 	progress time.Time                  // when something new came last
 	heard    map[string]bool            // the nodes that have answered in time, if only with a refusal
-	late     map[string][]string        // by node, the keys that another node has read, and it may read later
+	late     map[string][]string        // the keys that each slow node has yet to read
 	// shown has the last value of each key at each node, if reads may lag.
 	shown map[string]map[string]history.Value
 	// reached has, by log and node, the offset of the last record that the node has shown, or -1.
@@ -85,22 +85,22 @@ type looker struct {
 	final   bool // the waiting is over: what a read lacks now is lost
 }
 
-func (r *Reader) newLooker(through func(context.Context) ([]string, error)) *looker {
-	return &looker{Reader: r, through: through, clients: make(map[string]workload.Client),
+func (r *Reader) newKeyReader(through func(context.Context) ([]string, error)) *keyReader {
+	return &keyReader{Reader: r, through: through, clients: make(map[string]workload.Client),
 		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string),
 		failures: make(map[string]uint), shown: make(map[string]map[string]history.Value), timeout: r.Timeout,
 		reached: make(map[string]map[string]int64)}
 }
 
-func (l *looker) close() {
+func (l *keyReader) close() {
 	for node := range l.clients {
 		l.hangUp(node)
 	}
 }
 
-// read is look, with the key in what it reports.
-func (l *looker) read(ctx context.Context, key string) (missing string, err error) {
-	if missing, err = l.look(ctx, key); err != nil {
+// read calls readKey, and adds the key to the error and to missing.
+func (l *keyReader) read(ctx context.Context, key string) (missing string, err error) {
+	if missing, err = l.readKey(ctx, key); err != nil {
 		return "", fmt.Errorf("final read of %s: %w", key, err)
 	}
 	if missing != "" {
@@ -111,8 +111,8 @@ func (l *looker) read(ctx context.Context, key string) (missing string, err erro
 	return missing, nil
 }
 
-// look reads one key. A key whose reads remove what they return is read until nothing is left.
-func (l *looker) look(ctx context.Context, key string) (missing string, err error) {
+// readKey reads one key. A key whose reads remove what they return is read until nothing is left.
+func (l *keyReader) readKey(ctx context.Context, key string) (missing string, err error) {
 	var refused reasons.Count
 	for again := false; ctx.Err() == nil; again = true {
 		empty := false
@@ -129,7 +129,7 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 				late = append(late, node)
 				continue
 			}
-			a, took, err := l.finalLook(ctx, node, key)
+			a, took, err := l.readAt(ctx, node, key)
 			if err != nil {
 				return "", err
 			}
@@ -172,21 +172,22 @@ func (l *looker) look(ctx context.Context, key string) (missing string, err erro
 	return "", nil
 }
 
-// lookLate reads the keys once more that a node was slow to refuse, or did not answer. It gives up
-// when failures in a row have taken Limit: a thousand keys could take hours. A node that refuses is
-// no reason for doubt, because it may only follow. One that is silent is.
-func (l *looker) lookLate(ctx context.Context, node string) (missing string, err error) {
+// readLate reads the keys once more that a node was slow to refuse, or did not answer. It gives up
+// when failures in a row have taken Limit: a thousand keys could take hours. A node that refuses
+// may just be a follower, so only a node that stays silent is reported as missing.
+func (l *keyReader) readLate(ctx context.Context, node string) (missing string, err error) {
 	served, answered := time.Now(), false
 	for keys := l.late[node]; len(keys) > 0 && ctx.Err() == nil; {
 		pending.Seen(ctx, node+" has yet to read "+keys[0])
-		a, took, err := l.finalLook(ctx, node, keys[0])
+		a, took, err := l.readAt(ctx, node, keys[0])
 		if err != nil {
 			return "", err
 		}
-		if l.heard[node] { // else the node gets all the time for its first answer
+		if l.heard[node] { // a node that has never answered gets the same key again
 			keys = keys[1:]
 		}
-		switch answered = answered || took < l.timeout; {
+		answered = answered || took < l.timeout
+		switch {
 		case a.Kind == history.OK:
 			served, answered = time.Now(), false
 		case time.Since(served) <= l.Limit:
@@ -200,12 +201,12 @@ func (l *looker) lookLate(ctx context.Context, node string) (missing string, err
 }
 
 // rejoin reads the late nodes before the wait for all nodes to agree, which needs their values.
-func (l *looker) rejoin(ctx context.Context) error {
+func (l *keyReader) rejoin(ctx context.Context) error {
 	if !l.mayLag() {
 		return nil
 	}
 	for _, node := range slices.Sorted(maps.Keys(l.late)) {
-		if _, err := l.lookLate(ctx, node); err != nil {
+		if _, err := l.readLate(ctx, node); err != nil {
 			return err
 		} else if l.failures[node] == 0 {
 			delete(l.late, node)
@@ -214,17 +215,18 @@ func (l *looker) rejoin(ctx context.Context) error {
 	return nil
 }
 
-// finalLook reads a key through a node. took does not count the start of a new client.
+// readAt reads a key through a node. took does not count the start of a new client.
 //
 // A client is replaced after 1, 2, 4, 8 failures and so on. Its connection may be broken, but a
 // node that only follows refuses every key, and a program for each of them would take minutes.
-func (l *looker) finalLook(ctx context.Context, node, key string) (a workload.Answer, took time.Duration, err error) {
+func (l *keyReader) readAt(ctx context.Context, node, key string) (a workload.Answer, took time.Duration, err error) {
 	if l.clients[node] == nil {
 		l.clients[node] = l.Dial(node)
 	}
 	workload.Prepare(ctx, l.clients[node])
 	op := l.next(node, key)
-	if op.Model, op.Size = l.Kind.Model, l.ValueSize; l.final {
+	op.Model, op.Size = l.Kind.Model, l.ValueSize
+	if l.final {
 		op.Name = history.Final
 	}
 	began, process := time.Now(), l.newProcess()
@@ -250,13 +252,14 @@ func (l *looker) finalLook(ctx context.Context, node, key string) (a workload.An
 		l.failures[node] = 0
 		return a, took, err
 	}
-	if l.failures[node]++; a.Kind == history.Info || took >= l.timeout || bits.OnesCount(l.failures[node]) == 1 {
+	l.failures[node]++
+	if a.Kind == history.Info || took >= l.timeout || bits.OnesCount(l.failures[node]) == 1 {
 		l.hangUp(node)
 	}
 	return a, took, err
 }
 
-func (l *looker) hangUp(node string) {
+func (l *keyReader) hangUp(node string) {
 	l.clients[node].Close()
 	delete(l.clients, node)
 }

@@ -13,20 +13,21 @@ import (
 	"schism/internal/logline"
 )
 
-// A lookout watches one node for a moment.
-type lookout interface {
+// A detector watches one node for a moment.
+type detector interface {
 	// saw describes the moment if it has come: "before the fsync of wal". Otherwise it returns "".
 	saw(ctx context.Context) (string, error)
 	close(ctx context.Context) error
 }
 
-// How often lookouts are asked. A disk holds its call, but a node goes on after its line.
+// The intervals at which a watch polls. A disk holds a trapped call, so there is no hurry. A node
+// continues after it has logged a line, so the fault must follow at once.
 const (
 	linePoll = time.Millisecond
 	callPoll = 5 * time.Millisecond
 )
 
-func (n *Nemesis) lookOut(ctx context.Context, m *Moment, node string) (lookout, error) {
+func (n *Nemesis) newDetector(ctx context.Context, m *Moment, node string) (detector, error) {
 	if m.call() != "" {
 		return n.setTrap(ctx, m, node)
 	}
@@ -38,22 +39,23 @@ func (n *Nemesis) lookOut(ctx context.Context, m *Moment, node string) (lookout,
 	if err != nil {
 		return nil, err
 	}
-	return &lineLookout{tail, node, regexp.MustCompile(m.Log)}, nil // check has compiled it
+	return &lineDetector{tail, node, regexp.MustCompile(m.Log)}, nil // check has compiled it
 }
 
-type lineLookout struct {
+type lineDetector struct {
 	tail    *logline.Tail
 	node    string
 	pattern *regexp.Regexp
 }
 
-func (l *lineLookout) saw(context.Context) (string, error) {
+func (l *lineDetector) saw(context.Context) (string, error) {
 	const longest = 300
 	for line := range l.tail.Lines() {
 		if !l.pattern.MatchString(line) {
 			continue
 		}
-		if line = strictyaml.Mask(line); len(line) > longest {
+		line = strictyaml.Mask(line)
+		if len(line) > longest {
 			line = line[:longest] + "…"
 		}
 		return fmt.Sprintf("after %s logged: %s", l.node, strings.ToValidUTF8(line, "")), nil
@@ -61,19 +63,19 @@ func (l *lineLookout) saw(context.Context) (string, error) {
 	return "", nil
 }
 
-func (l *lineLookout) close(context.Context) error {
+func (l *lineDetector) close(context.Context) error {
 	l.tail.Close()
 	return nil
 }
 
-type callLookout struct {
+type callDetector struct {
 	n     *Nemesis
 	disks cluster.DiskCalls
 	node  string
 	side  string // before or after
 }
 
-func (n *Nemesis) setTrap(ctx context.Context, m *Moment, node string) (lookout, error) {
+func (n *Nemesis) setTrap(ctx context.Context, m *Moment, node string) (detector, error) {
 	disks, ok := n.Env.Cluster.(cluster.DiskCalls)
 	if !ok {
 		return nil, errors.New("this runtime cannot hold calls to disks")
@@ -81,7 +83,7 @@ func (n *Nemesis) setTrap(ctx context.Context, m *Moment, node string) (lookout,
 	if _, taken := n.trapped.LoadOrStore(node, true); taken {
 		return nil, fmt.Errorf("another step is waiting for a call of %s", node)
 	}
-	l := &callLookout{n, disks, node, "before"}
+	l := &callDetector{n, disks, node, "before"}
 	if m.After != "" {
 		l.side = "after"
 	}
@@ -92,7 +94,7 @@ func (n *Nemesis) setTrap(ctx context.Context, m *Moment, node string) (lookout,
 	return l, nil
 }
 
-func (l *callLookout) saw(ctx context.Context) (string, error) {
+func (l *callDetector) saw(ctx context.Context) (string, error) {
 	call, err := l.disks.HeldDiskCall(ctx, l.node)
 	if err != nil || call == (cluster.DiskCall{}) {
 		return "", err
@@ -101,7 +103,7 @@ func (l *callLookout) saw(ctx context.Context) (string, error) {
 }
 
 // close lets the calls go on, even if the run has ended.
-func (l *callLookout) close(ctx context.Context) error {
+func (l *callDetector) close(ctx context.Context) error {
 	ctx, cancel := forUndo(ctx)
 	defer cancel()
 	defer l.n.trapped.Delete(l.node)
