@@ -1,10 +1,3 @@
-// Package nemesis causes faults in a cluster: it cuts links, kills or pauses nodes, changes clocks.
-// The name comes from Jepsen.
-//
-// A Schedule says which Fault strikes when. At that time the Fault chooses its nodes and becomes a
-// Strike. The Strike checks that its effect is not there already, applies the fault, measures the
-// effect, undoes it, and measures that it is gone. Each of these steps is an event in the history.
-// So a verdict never rests on a fault that had no effect.
 package nemesis
 
 import (

@@ -1,5 +1,3 @@
-// Package run runs one scenario from start to verdict. It starts the cluster, runs clients and
-// faults, heals the cluster, reads the state of every node, and judges the recorded history.
 package run
 
 import (
