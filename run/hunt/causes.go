@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
 
@@ -33,7 +34,7 @@ func (s *sighting) size() []int64 {
 	if s == nil {
 		return nil
 	}
-	return []int64{int64(len(ofFaults(s.Has)) + len(s.Anomalies) + min(len(s.Earlier), 1)), int64(s.Took)}
+	return []int64{int64(len(causes.OfFaults(s.Has)) + len(s.Anomalies) + min(len(s.Earlier), 1)), int64(s.Took)}
 }
 
 func (s *State) saw(n int, seen *sighting) {

@@ -12,6 +12,7 @@ import (
 	"schism/checker"
 	"schism/history"
 	"schism/run"
+	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
 
@@ -76,7 +77,7 @@ func TestHunt_SeveralCauses(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if slices.Contains(faultTraits(&small{s: s}), "partition") {
+			if slices.Contains(causes.Effects(faults(s)...), "partition") {
 				cuts++
 			}
 		}
@@ -117,10 +118,10 @@ func TestSameCause(t *testing.T) {
 	known := &Finding{Anomalies: stale, Shows: stale, Needs: []string{"kill"}, Stage: counting}
 	f := &Finding{Anomalies: []string{"lost-write"}, Shows: []string{"lost-write", "stale-read"}}
 	state := &State{Findings: []*Finding{known, f}}
-	if state.sameCause(f, effects("kill")) != known {
+	if state.sameCause(f, causes.Effects("kill")) != known {
 		t.Error("two anomalies of one kill are two findings")
 	}
-	if state.sameCause(f, effects("power-loss")) != nil {
+	if state.sameCause(f, causes.Effects("power-loss")) != nil {
 		t.Error("a finding that needs a power loss is part of one that needs a kill")
 	}
 }
@@ -167,10 +168,10 @@ func TestSuspects(t *testing.T) {
 	known := func(name string, needs ...string) *Finding {
 		return &Finding{Name: name, Stage: counting, Needs: needs, Runs: []int{1}}
 	}
-	power := effects("power-loss")
-	s := &State{Seen: map[int]*sighting{1: {Has: append(effects("torn-power-loss"), "load")}}, Findings: []*Finding{
+	power := causes.Effects("power-loss")
+	s := &State{Seen: map[int]*sighting{1: {Has: append(causes.Effects("torn-power-loss"), "load")}}, Findings: []*Finding{
 		known("always"), known("kill", "kill"), known("power", power...), known("also-always"),
-		known("snapshots", append(effects("power-loss"), "cluster.options.snapshot-entries")...),
+		known("snapshots", append(causes.Effects("power-loss"), "cluster.options.snapshot-entries")...),
 		known("retry", "kill", "workload.retry"), {Name: "open", Runs: []int{1}},
 	}}
 	want := map[string]string{"snapshots": "power", "open": "power"}

@@ -2,14 +2,9 @@ package hunt
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strconv"
-	"time"
 
-	"gopkg.in/yaml.v3"
-
-	"schism/scenario"
+	"schism/run/hunt/internal/shrink"
 )
 
 // Shrinking needs a scenario that fails in most runs. If it fails in one of ten, each step takes a
@@ -19,9 +14,9 @@ import (
 // last episode, whose runs are short, and the whole scenario. It also tries both in several rounds:
 // a race needs many attempts, and a round costs less than a new cluster. Rounds of the last episode
 // come before the whole scenario if that episode has shown the anomaly, or if they are shorter.
-func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
-	candidates := append(slices.Collect(apply(now, onlyLast)), change{now.s, Attempt{What: "whether it comes back"}})
-	var best *small
+func (h *hunt) comeBack(ctx context.Context, f *Finding, now *shrink.Candidate) error {
+	candidates := append(slices.Collect(now.LastEpisode()), shrink.Change{Scenario: now.Scenario, What: "whether it comes back"})
+	var best *shrink.Candidate
 	var most tally
 	for i := 0; i < len(candidates); i++ {
 		s, t, err := h.sample(ctx, f, candidates[i], func(t tally) int {
@@ -39,8 +34,8 @@ func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
 		} else if t.found >= most.found { // a later one has more chances
 			best, most = s, t
 		}
-		for rounds := range apply(s, inRounds(t)) {
-			if t.found > 0 || rounds.s.Shortest() < now.s.Shortest() {
+		for rounds := range s.InRounds(t.shortest) {
+			if t.found > 0 || rounds.Scenario.Shortest() < now.Scenario.Shortest() {
 				candidates = slices.Insert(candidates, i+1, rounds)
 			} else {
 				candidates = append(candidates, rounds)
@@ -52,7 +47,7 @@ func (h *hunt) comeBack(ctx context.Context, f *Finding, now *small) error {
 	if most.found == 0 && untried { // another run of the finding has better chances
 		return h.cameBack(f, best, most)
 	}
-	s, t, err := h.sample(ctx, f, change{best.s, Attempt{What: "how rare it is"}}, func(t tally) int {
+	s, t, err := h.sample(ctx, f, shrink.Change{Scenario: best.Scenario, What: "how rare it is"}, func(t tally) int {
 		return min(confirm-t.found, lastCheck-t.runs)
 	})
 	if err != nil {
@@ -72,7 +67,7 @@ func (h *hunt) outdone(f *Finding) bool {
 // mostly asks for runs until it is clear whether most of them find the anomaly.
 func mostly(t tally) int { return t.missing(confirm, confirm+1) }
 
-func (h *hunt) cameBack(f *Finding, s *small, t tally) error {
+func (h *hunt) cameBack(f *Finding, s *shrink.Candidate, t tally) error {
 	if t.found == 0 {
 		h.o.Say("%s does not come back: %d more runs of its scenario did not find it", f.Name, t.runs)
 	} else {
@@ -80,35 +75,3 @@ func (h *hunt) cameBack(f *Finding, s *small, t tally) error {
 	}
 	return h.adopt(f, s, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
 }
-
-// inRounds returns the edit that repeats the faults of a scenario, after runs with a single round.
-// A change of members or versions cannot be repeated.
-func inRounds(once tally) func(*scenario.Scenario, *yaml.Node) []edit {
-	const fewest, most, together = 2, 10, 20 * time.Second
-	rounds := min(max(int(together/max(once.shortest, time.Second)), fewest), most)
-	return func(s *scenario.Scenario, doc *yaml.Node) []edit {
-		if len(s.Nemesis) == 0 || hasRounds(s) || remakes(s) {
-			return nil
-		}
-		return []edit{{fmt.Sprintf("its faults %d times in a row", rounds), func() {
-			put(doc, "workload", "duration", (time.Duration(rounds) * s.Workload.Duration).String())
-			for _, entry := range field(doc, "nemesis").Content {
-				entry.Content = append(entry.Content, scalar("times"), scalar(strconv.Itoa(rounds)))
-			}
-		}}}
-	}
-}
-
-// oneRound undoes inRounds.
-func oneRound(s *scenario.Scenario, doc *yaml.Node) []edit {
-	if !hasRounds(s) {
-		return nil
-	}
-	return []edit{{"its faults only once", func() {
-		for _, entry := range field(doc, "nemesis").Content {
-			drop(entry, "times")
-		}
-	}}}
-}
-
-func hasRounds(s *scenario.Scenario) bool { return len(s.Nemesis) > 0 && s.Nemesis[0].Times > 0 }

@@ -6,9 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"gopkg.in/yaml.v3"
-
-	"schism/scenario"
+	"schism/run/hunt/internal/shrink"
 )
 
 // controlRuns returns how many valid runs in a row make a control. A scenario that still has the
@@ -23,32 +21,25 @@ func (f *Finding) controlRuns() int {
 	return 0
 }
 
-// withoutCause returns the edits that may remove the cause of an anomaly: one fault, all of them,
-// or a setting. Fewer clients or checks would only hide it, and another command or client would
-// test something else.
-func withoutCause(s *scenario.Scenario, doc *yaml.Node) []edit {
-	return slices.Concat(withoutEach(doc), withoutAll(s, doc), dropFields(doc, mayCause))
-}
-
 // control looks for a scenario that is valid, and differs as little as possible from that of the
 // finding. This ends the examination.
-func (h *hunt) control(ctx context.Context, f *Finding, now *small) error {
+func (h *hunt) control(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	runs := f.controlRuns()
 	if runs == 0 {
 		h.o.Say("%s has no control: its own scenario is valid too often", f.Name)
 		h.update(func() { f.Examined = true })
 		return nil
 	}
-	for c := range apply(now, withoutCause) {
-		if slices.Contains(f.Rejected, c.Attempt) {
+	for c := range now.Controls() {
+		if slices.Contains(f.Rejected, attemptOf(c)) {
 			continue
 		}
 		h.locked(func() { // such runs are not valid, so they cannot make a control
 			if h.ends.anomaly = f.Anomalies[0]; f.stuck() {
-				h.ends.giveUp = 3 * h.state.Learned.usualRecovery(c.s)
+				h.ends.giveUp = 3 * h.state.Learned.usualRecovery(c.Scenario)
 			}
 		})
-		t, err := h.repeat(ctx, f, c.s, "a control "+c.What, func(t tally) int {
+		t, err := h.repeat(ctx, f, c.Scenario, "a control "+c.What, func(t tally) int {
 			if t.valid+t.vacuous < t.runs || t.vacuous > runs/2 {
 				return 0
 			}
@@ -58,7 +49,7 @@ func (h *hunt) control(ctx context.Context, f *Finding, now *small) error {
 			return err
 		}
 		if t.valid < runs {
-			h.update(func() { f.Rejected = append(f.Rejected, c.Attempt) })
+			h.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
 			continue
 		}
 		if err := h.writeControl(f, c, t); err != nil {
@@ -72,8 +63,12 @@ func (h *hunt) control(ctx context.Context, f *Finding, now *small) error {
 	return nil
 }
 
-func (h *hunt) writeControl(f *Finding, c change, t tally) error {
-	s, err := brief(c.s)
+func (h *hunt) writeControl(f *Finding, c shrink.Change, t tally) error {
+	s, err := shrink.Brief(c.Scenario)
+	if err != nil {
+		return err
+	}
+	text, err := s.WithoutUnusedNames()
 	if err != nil {
 		return err
 	}
@@ -83,7 +78,7 @@ func (h *hunt) writeControl(f *Finding, c change, t tally) error {
 	}
 	h.o.Say("%s has a control: %s, %s", f.Name, c.What, outcome)
 	head := comment(fmt.Sprintf("The control of %s.yaml: %s, %s.", f.Name, c.What, outcome))
-	return replace(h.controlFile(f), append([]byte(head), s.text...))
+	return replace(h.controlFile(f), append([]byte(head), text...))
 }
 
 func (h *hunt) controlFile(f *Finding) string { return h.path(f.Name + "-control.yaml") }

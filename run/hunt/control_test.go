@@ -1,15 +1,14 @@
 package hunt
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"testing"
 
 	"schism/checker"
 	"schism/history"
+	"schism/run/hunt/internal/shrink"
 	"schism/scenario"
 )
 
@@ -23,7 +22,7 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, cause := range faults(now.s) {
+	for _, cause := range faults(now.Scenario) {
 		chances := 0
 		play := func(ctx context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
 			r, err := play(ctx, s, dir, nil)
@@ -42,8 +41,8 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 		if got := faultsIn(t, h.controlFile(f)); len(got) != 1 || got[0] == cause {
 			t.Errorf("the control has %v, want all faults but %s", got, cause)
 		}
-		if got := faultsIn(t, history.RunDir(h.path(f.Name)).Scenario()); !slices.Equal(got, faults(now.s)) {
-			t.Errorf("the run of the finding has %v, want %v", got, faults(now.s))
+		if got := faultsIn(t, history.RunDir(h.path(f.Name)).Scenario()); !slices.Equal(got, faults(now.Scenario)) {
+			t.Errorf("the run of the finding has %v, want %v", got, faults(now.Scenario))
 		}
 	}
 }
@@ -66,39 +65,6 @@ func TestControl_TooRare(t *testing.T) {
 	}
 }
 
-// A control tests the same program with the same client, and both files run in any folder.
-func TestControl_SameProgram(t *testing.T) {
-	dir := t.TempDir()
-	t.Chdir(dir)
-	s, err := scenario.Parse("own.yaml", []byte(`
-name: own
-cluster: {binary: /bin/sleep, nodes: 3, ports: [client], command: "sleep 60", env: {A: b}}
-client: {exec: ./client, spares: 2}
-workload: {name: append, clients: 20, timeout: 3s, loop: open, rate: 10/s, duration: 1m}
-checks: [linearizable]
-nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
-`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	now, err := brief(s)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Chdir(filepath.Dir(dir))
-	var got []string
-	for c := range apply(now, withoutCause) {
-		got = append(got, c.What)
-		if text, err := c.s.Encode(); err != nil || !bytes.Contains(text, []byte("dir: "+dir+"\n")) {
-			t.Errorf("%s, the client has lost its folder: %v\n%s", c.What, err, text)
-		}
-	}
-	want := []string{"without pause: one", "without kill: one", "without faults", "without workload.loop"}
-	if !slices.Equal(got, want) {
-		t.Errorf("the controls are %q, want %q", got, want)
-	}
-}
-
 func faultsIn(t *testing.T, file string) []string {
 	t.Helper()
 	s, err := scenario.Load(file)
@@ -106,4 +72,12 @@ func faultsIn(t *testing.T, file string) []string {
 		t.Fatal(err)
 	}
 	return faults(s)
+}
+
+func compact(text []byte) (*shrink.Candidate, error) {
+	s, err := scenario.Parse("", text)
+	if err != nil {
+		return nil, err
+	}
+	return shrink.Brief(s)
 }

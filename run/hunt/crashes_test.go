@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/run/hunt/internal/shrink"
 )
 
 // The last words of a node decide whether a finding explains its crash. Without them, the faults
@@ -46,7 +47,7 @@ func TestWrite_Crash(t *testing.T) {
 	} {
 		f := &Finding{Name: "crashed-node-1", Anomalies: []string{checker.CrashedNode}, Runs: []int{1}, Failed: 7, Of: 10,
 			LastWords: []string{words}}
-		if err := h.write(f, new(small)); err != nil {
+		if err := h.write(f, new(shrink.Candidate)); err != nil {
 			t.Fatal(err)
 		}
 		if text, err := os.ReadFile(h.file(f)); err != nil || !strings.HasSuffix(string(text), want) {

@@ -13,6 +13,8 @@ import (
 	"schism/checker"
 	"schism/history"
 	"schism/internal/lazy"
+	"schism/run"
+	"schism/run/hunt/internal/shrink"
 	"schism/scenario"
 )
 
@@ -97,7 +99,7 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 	case f.Share == 0:
 		return h.comeBack(ctx, f, now)
 	case f.Stage < counting:
-		return h.shrink(ctx, f, now)
+		return h.shrinkOnce(ctx, f, now)
 	case f.Stage == counting:
 		return h.count(ctx, f, now)
 	}
@@ -107,12 +109,12 @@ func (h *hunt) examine(ctx context.Context, f *Finding) error {
 // count measures the smallest scenario anew. The runs that made it the smallest one were lucky. If
 // they were only lucky, the finding returns to its first scenario. If the anomaly has become
 // rare, the scenario gets more rounds, and is counted again.
-func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
+func (h *hunt) count(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	runs := lastCheck
 	if f.stuck() {
 		runs = stuckCheck
 	}
-	t, err := h.repeat(ctx, f, now.s, "how often its smallest scenario fails", func(t tally) int {
+	t, err := h.repeat(ctx, f, now.Scenario, "how often its smallest scenario fails", func(t tally) int {
 		if t.found == 0 && t.runs >= runs { // it is rare, but it has come back before
 			return 3*runs - t.runs
 		}
@@ -134,7 +136,7 @@ func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
 	if err != nil || 2*t.found > t.runs || f.stuck() { // its second count would take minutes
 		return err
 	}
-	for c := range apply(now, inRounds(t)) {
+	for c := range now.InRounds(t.shortest) {
 		longer, t, err := h.sample(ctx, f, c, mostly)
 		if err != nil || t.found < confirm {
 			return err
@@ -146,7 +148,7 @@ func (h *hunt) count(ctx context.Context, f *Finding, now *small) error {
 }
 
 // adopt makes a scenario that of a finding, with the count and the report of its own runs.
-func (h *hunt) adopt(f *Finding, s *small, t tally, also func()) (err error) {
+func (h *hunt) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) (err error) {
 	h.update(func() {
 		next := *f
 		if next.Failed, next.Of = t.found, t.runs; t.unproved {
@@ -174,13 +176,13 @@ func (h *hunt) adopt(f *Finding, s *small, t tally, also func()) (err error) {
 func (h *hunt) file(f *Finding) string { return h.path(f.Name + ".yaml") }
 
 // read returns the scenario of a finding.
-func (h *hunt) read(f *Finding) (*small, error) {
+func (h *hunt) read(f *Finding) (*shrink.Candidate, error) {
 	text, err := os.ReadFile(h.file(f))
 	if err != nil {
 		return nil, err
 	}
 	s, err := scenario.Parse(h.base.Path, text)
-	return &small{s, text[len(heading().Find(text)):]}, err
+	return &shrink.Candidate{Scenario: s, Text: text[len(heading().Find(text)):]}, err
 }
 
 var heading = lazy.Regexp(`^(#.*\n)*`)
@@ -189,8 +191,8 @@ var heading = lazy.Regexp(`^(#.*\n)*`)
 func (h *hunt) writeFirst(f *Finding) {
 	s, err := h.scenarioOf(f.Runs[0], f.Anomalies[0])
 	if err == nil {
-		h.fit(s.s)
-		s, err = brief(s.s)
+		shrink.Fit(s.Scenario, h.state.Learned.Startup)
+		s, err = shrink.Brief(s.Scenario)
 	}
 	if err == nil {
 		err = h.write(f, s)
@@ -200,8 +202,14 @@ func (h *hunt) writeFirst(f *Finding) {
 	}
 }
 
-// write writes the scenario of a finding.
-func (h *hunt) write(f *Finding, s *small) error {
+// write writes the scenario of a finding. Its steps keep all their names while its faults shrink.
+func (h *hunt) write(f *Finding, s *shrink.Candidate) (err error) {
+	text := s.Text
+	if f.Stage > shrinkingFaults {
+		if text, err = s.WithoutUnusedNames(); err != nil {
+			return err
+		}
+	}
 	often := fmt.Sprintf("Run %d of a hunt found it. The hunt has not counted how often this file does.", f.Runs[0])
 	if counted := f.Anomalies[0]; f.Of > 0 {
 		if counted == checker.CrashedNode && len(crashReasons(f.LastWords)) > 0 {
@@ -209,7 +217,7 @@ func (h *hunt) write(f *Finding, s *small) error {
 		}
 		often = fmt.Sprintf("%d of %s of this file found %s.", f.Failed, checker.ShowCount(f.Of, "run"), counted)
 	}
-	return replace(h.file(f), append([]byte(comment(f.Message)+comment(often)), s.text...))
+	return replace(h.file(f), append([]byte(comment(f.Message)+comment(often)), text...))
 }
 
 // comment returns a text as a comment of YAML.
@@ -225,4 +233,18 @@ func comment(text string) string {
 		line += " " + word
 	}
 	return b.String() + line + "\n"
+}
+
+// scenarioOf returns the scenario of a run, with the faults that can have caused an anomaly. If
+// that is empty, it stands for any.
+func (h *hunt) scenarioOf(n int, anomaly string) (*shrink.Candidate, error) {
+	dir := history.RunDir(h.runDir(n))
+	var proof *checker.Anomaly
+	if r, err := run.LoadResult(dir); err == nil {
+		if i := slices.IndexFunc(r.Anomalies, func(a checker.Anomaly) bool { return a.Name == anomaly }); i >= 0 {
+			proof = &r.Anomalies[i]
+		}
+	}
+	// If a system does not say who leads, its roles often go with the names of its nodes.
+	return shrink.Struck(dir, proof, !h.leads)
 }

@@ -4,7 +4,8 @@ import (
 	"slices"
 
 	"schism/checker"
-	"schism/nemesis"
+	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/shrink"
 )
 
 // A hunt sees no causes, only what a run had and what it showed. So a finding explains an anomaly
@@ -24,7 +25,7 @@ func (f *Finding) explains(anomaly string, lastWords, has []string) bool {
 		like := func(own string) bool {
 			return own == anomaly || own == symptom(anomaly) || len(f.Needs) > 0 && symptom(own) == symptom(anomaly)
 		}
-		return slices.ContainsFunc(slices.Concat(f.Shows, f.Aliases), like) && subset(f.Needs, has) ||
+		return slices.ContainsFunc(slices.Concat(f.Shows, f.Aliases), like) && causes.Subset(f.Needs, has) ||
 			like(f.Anomalies[0]) && f.ofFeature(has)
 	case f.Examined: // it did not come back
 		return anomaly == f.Anomalies[0]
@@ -35,8 +36,8 @@ func (f *Finding) explains(anomaly string, lastWords, has []string) bool {
 // ofFeature reports whether the finding needs clients that do something special, and a run has such
 // clients. Then faults and options of the cluster do not matter: any of them makes a client retry.
 func (f *Finding) ofFeature(has []string) bool {
-	features := slices.DeleteFunc(slices.Clone(f.Needs), func(need string) bool { return !isFeature(need) })
-	return len(features) > 0 && subset(features, has)
+	features := slices.DeleteFunc(slices.Clone(f.Needs), func(need string) bool { return !causes.IsFeature(need) })
+	return len(features) > 0 && causes.Subset(features, has)
 }
 
 // symptom returns one name for anomalies that differ only in the workload that shows them. A read
@@ -53,10 +54,6 @@ func symptom(anomaly string) string {
 		return checker.Fractured
 	}
 	return anomaly
-}
-
-func subset(part, all []string) bool {
-	return !slices.ContainsFunc(part, func(one string) bool { return !slices.Contains(all, one) })
 }
 
 // cause returns the finding that explains an anomaly, and that the hunt knows best; or nil.
@@ -82,7 +79,7 @@ func (f *Finding) mayClaim(anomaly string, in *sighting) bool {
 func (s *State) resembles(f *Finding, anomaly string, in *sighting) bool {
 	own, first := f.Anomalies[0], s.Seen[f.Runs[0]]
 	return f.Stage == shrinkingFaults && !f.Examined && own != anomaly && symptom(own) == symptom(anomaly) &&
-		first != nil && subset(ofFaults(essential(first.Has)), in.Has)
+		first != nil && causes.Subset(causes.OfFaults(causes.Essential(first.Has)), in.Has)
 }
 
 // Suspects names the findings of which this one may be only another symptom. While its own needs
@@ -90,7 +87,7 @@ func (s *State) resembles(f *Finding, anomaly string, in *sighting) bool {
 func (s *State) Suspects(f *Finding) (names []string) {
 	var suspects []*Finding
 	for i, known := range s.Findings {
-		lacks := func(n int) bool { return s.Seen[n] == nil || !subset(known.Needs, s.Seen[n].Has) }
+		lacks := func(n int) bool { return s.Seen[n] == nil || !causes.Subset(known.Needs, s.Seen[n].Has) }
 		switch {
 		case known.Stage == shrinkingFaults:
 		case f.Stage == shrinkingFaults && !slices.ContainsFunc(f.Runs, lacks),
@@ -99,7 +96,9 @@ func (s *State) Suspects(f *Finding) (names []string) {
 		}
 	}
 	for _, one := range suspects { // a power loss says more than the kill that it includes
-		closer := func(other *Finding) bool { return subset(one.Needs, other.Needs) && !subset(other.Needs, one.Needs) }
+		closer := func(other *Finding) bool {
+			return causes.Subset(one.Needs, other.Needs) && !causes.Subset(other.Needs, one.Needs)
+		}
 		if !slices.ContainsFunc(suspects, closer) {
 			names = append(names, one.Name)
 		}
@@ -109,13 +108,8 @@ func (s *State) Suspects(f *Finding) (names []string) {
 
 // sameNeeds reports whether two findings need the same faults and features, and at least one.
 func sameNeeds(a, b *Finding) bool {
-	ours, theirs := withoutOptions(a.Needs), withoutOptions(b.Needs)
-	return len(ours) > 0 && subset(ours, theirs) && subset(theirs, ours)
-}
-
-// withoutOptions returns the traits that are no settings of the cluster.
-func withoutOptions(traits []string) []string {
-	return slices.DeleteFunc(slices.Clone(traits), func(trait string) bool { return within(trait, "cluster") })
+	ours, theirs := causes.WithoutOptions(a.Needs), causes.WithoutOptions(b.Needs)
+	return len(ours) > 0 && causes.Subset(ours, theirs) && causes.Subset(theirs, ours)
 }
 
 // sameCause returns another finding that explains the smallest scenario of this one, or nil. Any
@@ -126,7 +120,7 @@ func (s *State) sameCause(f *Finding, has []string) *Finding {
 			continue
 		}
 		explained := func(anomaly string) bool { return known.explains(anomaly, f.LastWords, has) }
-		sameFaults := len(known.Needs) > 0 && subset(ofFaults(has), known.Needs)
+		sameFaults := len(known.Needs) > 0 && causes.Subset(causes.OfFaults(has), known.Needs)
 		if explained(f.Anomalies[0]) || sameFaults && slices.ContainsFunc(f.Shows, explained) {
 			return known
 		}
@@ -134,34 +128,9 @@ func (s *State) sameCause(f *Finding, has []string) *Finding {
 	return nil
 }
 
-// ofFaults returns the traits that are no settings.
-func ofFaults(traits []string) []string { return slices.DeleteFunc(slices.Clone(traits), mayCause) }
-
-// effects returns what a kind of fault does to a system.
-func effects(name string) []string {
-	kind, _ := nemesis.Find(name)
-	return kind.Effects()
-}
-
-func faultTraits(s *small) (all []string) {
-	for _, kind := range faults(s.s) {
-		all = union(all, effects(kind))
-	}
-	return all
-}
-
-// essential leaves out the traits that only make a race more likely, if another fault remains.
-func essential(traits []string) []string {
-	rest := slices.DeleteFunc(slices.Clone(traits), func(t string) bool { return t == "load" || t == "slow-disk" })
-	if len(ofFaults(rest)) == 0 {
-		return traits
-	}
-	return rest
-}
-
 // traits returns what a cause may need of a scenario: the effects of its faults, and the paths of
 // the unusual settings that the hunt chose.
-func (h *hunt) traits(s *small) []string {
-	usual := func(path string) bool { return !mayCause(path) || !h.free(path) }
-	return append(faultTraits(s), slices.DeleteFunc(droppable(s.doc()), usual)...)
+func (h *hunt) traits(s *shrink.Candidate) []string {
+	usual := func(path string) bool { return !causes.MayCause(path) || !h.free(path) }
+	return append(causes.Effects(faults(s.Scenario)...), slices.DeleteFunc(s.Unusual(), usual)...)
 }

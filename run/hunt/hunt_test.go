@@ -219,8 +219,8 @@ func TestHunt_ShrunkTooFar(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !f.Unshrunk || f.Failed != lastCheck || got.s.Workload.Keys != 7 || f.Control == "" {
-			t.Errorf("the finding is %+v, with the scenario\n%s", f, got.text)
+		if !f.Unshrunk || f.Failed != lastCheck || got.Scenario.Workload.Keys != 7 || f.Control == "" {
+			t.Errorf("the finding is %+v, with the scenario\n%s", f, got.Text)
 		}
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/history"
 	"schism/nemesis"
+	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
 
@@ -136,18 +137,18 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 	}
 	for _, i := range random.Perm(len(h.state.Findings)) {
 		f := h.state.Findings[i]
-		needs := ofFaults(f.Needs) // settings vary anyway
+		needs := causes.OfFaults(f.Needs) // settings vary anyway
 		if len(needs) == 0 || random.Float64() >= min(2.0/3, 4*float64(len(f.Runs))/float64(runs)) {
 			continue
 		}
 		need := pick(random, needs)
-		for _, ofDisk := range []string{"broken-disk", "power-loss"} { // kills remain possible
-			if slices.Contains(needs, ofDisk) {
-				need = ofDisk
+		for _, kind := range nemesis.Kinds() { // without a power loss, kills remain possible
+			if kind.Form.Text != "" && kind.Traits.Includes != "" && slices.Contains(needs, kind.Name) {
+				need = kind.Name
 			}
 		}
 		more := append(slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
-			return !slices.Contains(effects(kind), need)
+			return !slices.Contains(causes.Effects(kind), need)
 		}), kinds...)
 		if slices.ContainsFunc(h.kinds, func(k nemesis.Kind) bool { return !slices.Contains(more, k.Name) }) {
 			kinds = more

@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -88,39 +87,6 @@ func TestMoments_Bounded(t *testing.T) {
 	}
 	if len(all) != mostMoments || all.due()[0].Line != "usual" {
 		t.Errorf("%d moments, and %q is due first", len(all), all.due()[0].Line)
-	}
-}
-
-// A moment stays without the fault around it, and goes with the fault that strikes at it.
-func TestFewerFaults_Moments(t *testing.T) {
-	now, err := compact([]byte(`
-name: found
-workload: {duration: 1m}
-nemesis:
-  - sequence:
-      - kill: n1
-        name: p
-        meanwhile:
-          - {until: {log: up, at: nodes of p}, within: 1s, end: p, name: m}
-          - {pause: nodes of m, for: 1s}
-`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var got []string
-	for c := range apply(now, fewerFaults) {
-		var left []string
-		c.s.Nemesis.Each(func(step *nemesis.Step) { left = append(left, step.String()) })
-		got = append(got, strings.Join(left, "; "))
-	}
-	for _, want := range []string{
-		"until: {log: up, at: n1}, within 1s, name: m; pause: nodes of m, for 1s",
-		"kill: n1, name: p, meanwhile:; end: p",
-		"kill: n1, name: p, meanwhile:; end: p; pause: one, for 1s",
-	} {
-		if !slices.Contains(got, want) {
-			t.Errorf("%q is not among\n%s", want, strings.Join(got, "\n"))
-		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/run/hunt/internal/shrink"
 	"schism/scenario"
 )
 
@@ -150,19 +151,19 @@ func (h *hunt) note(t *tally, one trial) error {
 
 // sample is repeat for a scenario that the finding may adopt, which it returns. Its runs end as
 // soon as they have the anomaly.
-func (h *hunt) sample(ctx context.Context, f *Finding, c change, more func(tally) int) (*small, tally, error) {
+func (h *hunt) sample(ctx context.Context, f *Finding, c shrink.Change, more func(tally) int) (*shrink.Candidate, tally, error) {
 	h.locked(func() {
 		if h.ends.anomaly = f.Anomalies[0]; f.stuck() {
-			h.ends.giveUp, h.ends.guess = h.state.Learned.usualRecovery(c.s), true
-			hurry(c.s, h.ends.giveUp)
+			h.ends.giveUp, h.ends.guess = h.state.Learned.usualRecovery(c.Scenario), true
+			shrink.Hurry(c.Scenario, h.ends.giveUp)
 		}
-		h.fit(c.s)
+		shrink.Fit(c.Scenario, h.state.Learned.Startup)
 	})
-	s, err := brief(c.s)
+	s, err := shrink.Brief(c.Scenario)
 	if err != nil {
 		return nil, tally{}, err
 	}
-	t, err := h.repeat(ctx, f, c.s, c.What, more)
+	t, err := h.repeat(ctx, f, c.Scenario, c.What, more)
 	return s, t, err
 }
 

@@ -12,6 +12,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/run"
+	"schism/run/hunt/internal/shrink"
 )
 
 // load begins a hunt, or goes on with one. That may have been killed at any instant, so the runs in
@@ -73,7 +74,7 @@ func (h *hunt) upgrade(f *Finding) {
 	}
 	now, err := h.read(f)
 	if err == nil {
-		now, err = brief(now.s)
+		now, err = shrink.Brief(now.Scenario)
 	}
 	if err == nil {
 		if f.Examined {

@@ -13,6 +13,8 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/logtime"
+	"schism/nemesis"
+	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
 
@@ -99,8 +101,10 @@ func (r *reuse) stopStamps() (err error) {
 // lingers reports whether a scenario has a fault of disks or clocks. Such a fault can make a node
 // exit much later. The history of the next run would not show the cause, so the cluster must go.
 func lingers(s *scenario.Scenario) bool {
-	return s.Nemesis.OnDisk() || slices.Contains(faults(s), "clock") || slices.Contains(faults(s), "wall-clock") ||
-		remakes(s)
+	return s.Nemesis.OnDisk() || remakes(s) || slices.ContainsFunc(faults(s), func(name string) bool {
+		kind, _ := nemesis.Find(name)
+		return kind.Traits.Lingers
+	})
 }
 
 // remakes reports whether a scenario changes the members or their versions.
@@ -163,3 +167,7 @@ func copyFrom(path string, offset int64, to string) (err error) {
 	_, err = io.Copy(out, in)
 	return err
 }
+
+func faults(s *scenario.Scenario) []string { return causes.Faults(s) }
+
+func effects(kind string) []string { return causes.Effects(kind) }

@@ -1,75 +1,15 @@
 package hunt
 
 import (
-	"bytes"
 	"context"
 	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"gopkg.in/yaml.v3"
-
-	"schism/scenario"
-	"schism/workload"
+	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/shrink"
 )
-
-// small is a scenario while it shrinks.
-type small struct {
-	s    *scenario.Scenario
-	text []byte
-}
-
-// doc returns the fields of the scenario, to be changed.
-func (s *small) doc() *yaml.Node {
-	var doc yaml.Node
-	_ = yaml.Unmarshal(s.text, &doc) // the scenario was read from this text
-	return doc.Content[0]
-}
-
-// compact reads a scenario and writes it in its shortest form.
-func compact(text []byte) (*small, error) {
-	s, err := scenario.Parse("", text)
-	if err != nil {
-		return nil, err
-	}
-	return brief(s)
-}
-
-// brief writes a scenario in its shortest form, without names that no step uses.
-func brief(s *scenario.Scenario) (*small, error) {
-	if s.Workload.Retry == workload.RetryNone { // else it would count as an unusual setting
-		s.Workload.Retry = ""
-	}
-	text, err := s.Brief()
-	if err != nil {
-		return nil, err
-	}
-	doc := (&small{s, text}).doc()
-	drop(doc, "description")
-	for _, step := range steps(doc) {
-		if name := field(step, "name"); name != nil && !bytes.Contains(text, []byte("nodes of "+name.Value)) &&
-			!bytes.Contains(text, []byte("end: "+name.Value)) {
-			drop(step, "name")
-		}
-	}
-	text, err = scenario.Layout(&yaml.Node{Kind: yaml.DocumentNode, Content: []*yaml.Node{doc}})
-	return &small{s, text}, err
-}
-
-// fit lowers the duration of a run that ends with its faults to what they can take.
-func (h *hunt) fit(s *scenario.Scenario) {
-	const slack, unit = 30 * time.Second, 10 * time.Second // to strike and to prove them on a busy machine
-	if s.Workload.Stop != scenario.StopAfterFaults {
-		return
-	}
-	var longest time.Duration
-	for _, e := range s.Nemesis {
-		longest = max(longest, e.At+time.Duration(max(1, e.Times))*e.Length())
-	}
-	restarts := time.Duration(len(faults(s))*len(s.Nodes())) * h.state.Learned.Startup
-	s.Workload.Duration = min(s.Workload.Duration, (longest + restarts + slack).Round(unit))
-}
 
 // tries returns how many runs usually show an anomaly four times, if this share of them shows it.
 func tries(share float64) int { return int(min(12, math.Ceil(4/share))) }
@@ -81,12 +21,16 @@ type Attempt struct {
 	Steps bool   `json:"steps,omitempty"` // it changes which faults there are
 }
 
+func attemptOf(c shrink.Change) Attempt { return Attempt{c.What, c.Nth, c.Steps} }
+
 // includes reports whether an attempt makes all changes of another one.
 func (a Attempt) includes(other Attempt) bool {
-	return a == other || a.Nth == other.Nth && strings.HasPrefix(a.What, atOnce) && subset(other.parts(), a.parts())
+	return a == other || a.Nth == other.Nth && strings.HasPrefix(a.What, shrink.AtOnce) && causes.Subset(other.parts(), a.parts())
 }
 
-func (a Attempt) parts() []string { return strings.Split(strings.TrimPrefix(a.What, atOnce), "; ") }
+func (a Attempt) parts() []string {
+	return strings.Split(strings.TrimPrefix(a.What, shrink.AtOnce), "; ")
+}
 
 // narrow notes that a change is made. If it was a part of one that failed, the other parts would
 // now lead to the very scenario that failed.
@@ -96,26 +40,23 @@ func (f *Finding) narrow(made Attempt) {
 		if len(rest) == 1 {
 			f.Rejected[i].What = rest[0]
 		} else if len(rest) > 1 {
-			f.Rejected[i].What = atOnce + strings.Join(rest, "; ")
+			f.Rejected[i].What = shrink.AtOnce + strings.Join(rest, "; ")
 		}
 	}
 	f.Rejected = union(nil, f.Rejected)
 }
 
-// shrink tries one change that makes the faults or the settings of a finding smaller. If none is
+// shrinkOnce tries one change that makes the faults or the settings of a finding smaller. If none is
 // left, the hunt knows which of them the finding needs.
 //
 // Settings of the user stay. Without `fsync: always`, a system loses writes for another reason.
-func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
-	candidates := changes(now, h.free)
+func (h *hunt) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candidate) error {
+	changes := now.SmallerSettings(h.free)
 	if f.Stage == shrinkingFaults {
-		candidates = apply(now, func(s *scenario.Scenario, doc *yaml.Node) []edit {
-			features := dropFields(doc, func(path string) bool { return isFeature(path) && h.free(path) })
-			return append(fewerFaults(s, doc), features...)
-		})
+		changes = now.FewerFaults(h.free)
 	}
-	for c := range candidates {
-		if !slices.ContainsFunc(f.Rejected, c.includes) {
+	for c := range changes {
+		if !slices.ContainsFunc(f.Rejected, attemptOf(c).includes) {
 			return h.attempt(ctx, f, c)
 		}
 	}
@@ -123,13 +64,13 @@ func (h *hunt) shrink(ctx context.Context, f *Finding, now *small) error {
 		return h.recheck(ctx, f, now)
 	}
 	h.update(func() {
-		has := essential(h.traits(now))
+		has := causes.Essential(h.traits(now))
 		if known := h.state.sameCause(f, has); known != nil {
 			h.merge(f, known)
 			return
 		}
 		if f.Needs = has; f.Stage == shrinkingFaults {
-			f.Needs = withoutOptions(has)
+			f.Needs = causes.WithoutOptions(has)
 		}
 		f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
 		h.absorb(f)
@@ -155,25 +96,25 @@ func (s *State) took(f *Finding) time.Duration {
 }
 
 // attempt adopts a change if the anomaly still comes back about as often.
-func (h *hunt) attempt(ctx context.Context, f *Finding, c change) error {
+func (h *hunt) attempt(ctx context.Context, f *Finding, c shrink.Change) error {
 	next, t, err := h.asOften(ctx, f, c, 0)
 	if err != nil {
 		return err
 	}
 	if next == nil {
-		h.update(func() { f.Rejected = append(f.Rejected, c.Attempt) })
+		h.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
 		return nil
 	}
-	h.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, atOnce))
-	return h.adopt(f, next, t, func() { f.narrow(c.Attempt) })
+	h.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
+	return h.adopt(f, next, t, func() { f.narrow(attemptOf(c)) })
 }
 
 // recheck is the control of the rejected changes: the scenario without a change must still show the
 // anomaly often. It may have come so far by luck, or because the machine was busy. It would then
 // seem to need all that it has, and claim the runs of other causes. So it starts again.
-func (h *hunt) recheck(ctx context.Context, f *Finding, now *small) error {
+func (h *hunt) recheck(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	spare := tries(f.Share) / 2 // a miss or two must not cost all the work
-	same, _, err := h.asOften(ctx, f, change{now.s, Attempt{What: "whether it still comes back"}}, spare)
+	same, _, err := h.asOften(ctx, f, shrink.Change{Scenario: now.Scenario, What: "whether it still comes back"}, spare)
 	if err != nil {
 		return err
 	}
@@ -190,7 +131,7 @@ func (h *hunt) recheck(ctx context.Context, f *Finding, now *small) error {
 // asOften returns the scenario after a change, or nil unless it shows the anomaly about as often as
 // the first one, with some spare runs. A single run is not enough: the anomaly would become rarer
 // with each lucky step.
-func (h *hunt) asOften(ctx context.Context, f *Finding, c change, spare int) (*small, tally, error) {
+func (h *hunt) asOften(ctx context.Context, f *Finding, c shrink.Change, spare int) (*shrink.Candidate, tally, error) {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
 	h.locked(func() { h.ends.limit = h.state.patience(f) })
@@ -200,3 +141,12 @@ func (h *hunt) asOften(ctx context.Context, f *Finding, c change, spare int) (*s
 	}
 	return next, t, err
 }
+
+// free reports whether a setting comes from the hunt, and not from the user.
+func (h *hunt) free(path string) bool {
+	given, err := h.given()
+	return h.chooses(path) || err == nil && !dimension{path: path}.decidedBy(given)
+}
+
+// fewestNodes is the size of the smallest cluster that survives the loss of a node.
+const fewestNodes = 3

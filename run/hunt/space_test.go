@@ -78,50 +78,6 @@ func TestDraw_Clocks(t *testing.T) {
 	}
 }
 
-// A scenario loses only settings that the hunt chose, and none without which a correct system
-// fails.
-func TestChanges_Settings(t *testing.T) {
-	s := surveyed(t, `
-name: store
-cluster: {options: {control: true, reads: lease}}
-vary: {cluster.options.pre-vote: [true, false], cluster.options.clock-error: [0.01, 0.5]}
-`)
-	now, err := compact([]byte(`
-name: found
-cluster: {options: {control: true, reads: lease, pre-vote: false, clock-error: 0.5}}
-nemesis: [{at: 1s, sequence: [{clock: {at: leader, rate: 0.5}, for: 1s}]}]
-`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var got []string
-	for c := range changes(now, s.chooses) {
-		if strings.HasPrefix(c.What, "without cluster") {
-			got = append(got, c.What)
-		}
-	}
-	if want := []string{"without cluster.options.pre-vote"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-// Each node keeps a client that writes, because any of them may lead.
-func TestChanges_Clients(t *testing.T) {
-	for watchers, want := range map[string]int{"false": 5, "true": 10} {
-		now, err := compact([]byte("name: found\ncluster: {nodes: 5}\nworkload: {clients: 60, watchers: " + watchers + "}"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		fewest := now.s.Workload.Clients
-		for c := range changes(now, func(string) bool { return false }) {
-			fewest = min(fewest, c.s.Workload.Clients)
-		}
-		if fewest != want {
-			t.Errorf("watchers: %s shrinks to %d clients, want %d", watchers, fewest, want)
-		}
-	}
-}
-
 // A slow system has time for one episode in a run, but some of its runs must have many crashes.
 func TestDraw_Crashes(t *testing.T) {
 	for _, without := range [][]string{nil, {"kill"}} {

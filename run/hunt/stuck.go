@@ -6,7 +6,6 @@ import (
 
 	"schism/checker"
 	"schism/history"
-	"schism/nemesis"
 	"schism/scenario"
 )
 
@@ -27,14 +26,4 @@ func seemsStuck(r *checker.Result) bool { return slices.Contains(r.IncidentKinds
 func (l *experience) usualRecovery(s *scenario.Scenario) time.Duration {
 	usual := max(3*time.Second, 4*l.Leader.Failover, 6*s.ElectionTimeout(), 2*l.Startup)
 	return (usual << l.Slower).Round(time.Second)
-}
-
-// hurry shortens the waits for a system that may be stuck.
-func hurry(s *scenario.Scenario, usual time.Duration) {
-	waits := []string{"leader", "leader changed", "written", "recovered"}
-	s.Nemesis.Each(func(step *nemesis.Step) {
-		if slices.Contains(waits, step.Until.String()) && s.Workload.LargestValue == 0 && len(s.Limits.Service) == 0 {
-			step.For = min(step.For, 2*usual+s.Workload.Timeout)
-		}
-	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
 
@@ -20,7 +21,7 @@ func stuckAfter(t *testing.T, forever, long string) (h *hunt, whole *int) {
 		r, err := system(ctx, s, dir, nil)
 		time.Sleep(time.Second)
 		switch stuck := len(r.Anomalies) > 0; {
-		case h != nil && h.ends.giveUp > 0 && (stuck || subset([]string{long}, faults(s))):
+		case h != nil && h.ends.giveUp > 0 && (stuck || causes.Subset([]string{long}, faults(s))):
 			return &checker.Result{IncidentKinds: []string{history.NoService}}, err
 		case stuck:
 			*whole++
@@ -49,8 +50,8 @@ func TestStuck_ShrinksQuickly(t *testing.T) {
 			t.Fatal(err)
 		}
 		if *whole != stuckCheck || f.Failed != stuckCheck || f.Control != "without faults" ||
-			len(faults(now.s)) != 1 || !strings.Contains(string(now.text), "within: 7s") {
-			t.Errorf("after %d whole runs: %s\n%s", *whole, f.Often(), now.text)
+			len(faults(now.Scenario)) != 1 || !strings.Contains(string(now.Text), "within: 7s") {
+			t.Errorf("after %d whole runs: %s\n%s", *whole, f.Often(), now.Text)
 		}
 	})
 }

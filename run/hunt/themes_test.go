@@ -15,6 +15,7 @@ import (
 	"schism/internal/testenv"
 	"schism/nemesis"
 	"schism/run"
+	"schism/run/hunt/internal/causes"
 	"schism/run/internal/memory"
 	"schism/scenario"
 )
@@ -224,7 +225,7 @@ func TestDraw_DiskErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !subset([]string{"broken-disk", "full-disk"}, faults(one)) || !slices.Contains(one.Checks, "recovery") {
+	if !causes.Subset([]string{"broken-disk", "full-disk"}, faults(one)) || !slices.Contains(one.Checks, "recovery") {
 		t.Errorf("it has the faults %v and the checks %v", faults(one), one.Checks)
 	}
 }

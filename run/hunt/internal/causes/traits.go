@@ -1,0 +1,71 @@
+package causes
+
+import (
+	"slices"
+	"strings"
+
+	"schism/nemesis"
+	"schism/scenario"
+)
+
+// A trait is something that a cause may need of a run: the effect of a fault, such as "kill", or the
+// path of a setting that has an unusual value, such as "workload.retry".
+
+// Faults returns the kind of each fault of a scenario.
+func Faults(s *scenario.Scenario) (kinds []string) {
+	for _, p := range s.Nemesis.Faults(s.Workload.Duration) {
+		kinds = append(kinds, p.What.Fault.Kind())
+	}
+	return kinds
+}
+
+// Effects returns the traits of some kinds of faults, each once.
+func Effects(kinds ...string) (traits []string) {
+	for _, name := range kinds {
+		kind, _ := nemesis.Find(name)
+		for _, effect := range kind.Effects() {
+			if !slices.Contains(traits, effect) {
+				traits = append(traits, effect)
+			}
+		}
+	}
+	return traits
+}
+
+// MayCause reports whether a setting may be the cause of an anomaly. The others only change how
+// likely the clients are to see one.
+func MayCause(path string) bool {
+	ofClients := []string{"mix", "watchers", "timeout", "once", "write-once"}
+	return strings.Contains(path, ".") && !slices.Contains(ofClients, strings.TrimPrefix(path, "workload."))
+}
+
+// IsFeature reports whether a setting makes clients do something special, such as retries.
+func IsFeature(path string) bool { return strings.HasPrefix(path, "workload.") && MayCause(path) }
+
+// IsOption reports whether a setting is one of the cluster.
+func IsOption(path string) bool { return strings.HasPrefix(path, "cluster.") }
+
+// OfFaults returns the traits that are no settings.
+func OfFaults(traits []string) []string { return slices.DeleteFunc(slices.Clone(traits), MayCause) }
+
+// WithoutOptions returns the traits that are no settings of the cluster.
+func WithoutOptions(traits []string) []string {
+	return slices.DeleteFunc(slices.Clone(traits), IsOption)
+}
+
+// Essential leaves out the traits that only make a race more likely, if another fault remains.
+func Essential(traits []string) []string {
+	rest := slices.DeleteFunc(slices.Clone(traits), func(trait string) bool {
+		kind, _ := nemesis.Find(trait)
+		return kind.Traits.Incidental
+	})
+	if len(OfFaults(rest)) == 0 {
+		return traits
+	}
+	return rest
+}
+
+// Subset reports whether all has each element of part.
+func Subset(part, all []string) bool {
+	return !slices.ContainsFunc(part, func(one string) bool { return !slices.Contains(all, one) })
+}

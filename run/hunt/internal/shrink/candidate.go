@@ -1,0 +1,81 @@
+// Package shrink proposes smaller scenarios. It runs none of them: the hunt tries each Change in
+// turn, and adopts one if the anomaly still comes back about as often.
+//
+// A finding starts from Struck: the scenario of its run, without the faults that struck only after
+// the anomaly. The hunt then asks for changes in this order:
+//
+//   - LastEpisode and InRounds make the anomaly come back sooner and more often. An episode is a
+//     fault with all steps inside it.
+//   - FewerFaults removes all faults, then halves of the episodes, then single faults and waits for
+//     moments. Then it makes faults milder, and removes features of the workload, such as retry.
+//   - SmallerSettings reduces nodes, clients, keys, the rate and long times, and resets the settings
+//     that the hunt chose: all at once, and then in halves. The settings of the user stay, and each
+//     node keeps a client.
+//   - Controls each lack something that may be the cause: a fault, an entry of cluster.options, or
+//     a feature of the workload. They have the same command, client and checks.
+//
+// Changes edit the schedule as steps, and the settings as YAML. scenario.Parse then judges the
+// result, so an edit need not know all rules: one that leaves an impossible scenario is skipped.
+package shrink
+
+import (
+	"slices"
+	"time"
+
+	"schism/nemesis"
+	"schism/run/hunt/internal/causes"
+	"schism/scenario"
+	"schism/workload"
+)
+
+// Candidate is a scenario while it shrinks.
+type Candidate struct {
+	Scenario *scenario.Scenario
+	Text     []byte // its shortest form
+}
+
+// Brief writes a scenario in its shortest form. All steps keep their names.
+func Brief(s *scenario.Scenario) (*Candidate, error) {
+	if s.Workload.Retry == workload.RetryNone { // else it would count as an unusual setting
+		s.Workload.Retry = ""
+	}
+	s.Description = ""
+	text, err := s.Brief()
+	return &Candidate{s, text}, err
+}
+
+// WithoutUnusedNames returns the text without the names to which no step refers.
+func (c *Candidate) WithoutUnusedNames() ([]byte, error) {
+	d, err := newDraft(c.Text)
+	if err != nil {
+		return nil, err
+	}
+	d.dropUnusedNames()
+	return d.encode()
+}
+
+// Fit lowers the duration of a run that ends with its faults to what they can take. startup is how
+// long a node needs to start.
+func Fit(s *scenario.Scenario, startup time.Duration) {
+	const slack, unit = 30 * time.Second, 10 * time.Second // to strike and to prove them on a busy machine
+	if s.Workload.Stop != scenario.StopAfterFaults {
+		return
+	}
+	var longest time.Duration
+	for _, e := range s.Nemesis {
+		longest = max(longest, e.At+time.Duration(max(1, e.Times))*e.Length())
+	}
+	restarts := time.Duration(len(causes.Faults(s))*len(s.Nodes())) * startup
+	s.Workload.Duration = min(s.Workload.Duration, (longest + restarts + slack).Round(unit))
+}
+
+// Hurry shortens the waits for a system that may be stuck, and that is usually back after a time.
+func Hurry(s *scenario.Scenario, usual time.Duration) {
+	waits := []nemesis.Condition{nemesis.UntilLeader, nemesis.UntilLeaderChanged, nemesis.UntilWritten,
+		nemesis.UntilRecovered}
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if slices.Contains(waits, step.Until) && s.Workload.LargestValue == 0 && len(s.Limits.Service) == 0 {
+			step.For = min(step.For, 2*usual+s.Workload.Timeout)
+		}
+	})
+}

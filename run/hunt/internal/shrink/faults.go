@@ -1,0 +1,138 @@
+package shrink
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"schism/internal/yamlnode"
+	"schism/nemesis"
+	"schism/run/hunt/internal/causes"
+)
+
+// FewerFaults returns changes that remove faults, the boldest first: all of them, all episodes but
+// the last, halves of the episodes, and then single faults. The features of the workload for which
+// free is true come last.
+func (c *Candidate) FewerFaults(free func(path string) bool) iter.Seq[Change] {
+	return c.changes(func(d *draft) []edit {
+		edits := append(d.withoutAll(), d.onlyLast()...)
+		for _, some := range halves(d.episodes())[1:] {
+			edits = append(edits, d.without(slices.Concat(some...)...))
+		}
+		features := d.resets(func(path string) bool { return causes.IsFeature(path) && free(path) })
+		return slices.Concat(edits, d.withoutEach(), d.withoutMoments(), d.milderFaults(), features)
+	})
+}
+
+// LastEpisode returns the change that removes all other episodes, if there are any. A scenario ends
+// where its anomaly showed, so the last one is the most likely cause.
+func (c *Candidate) LastEpisode() iter.Seq[Change] { return c.changes((*draft).onlyLast) }
+
+// Controls returns the changes that may remove the cause of an anomaly: one fault, all of them, or
+// a setting. Fewer clients or checks would only hide it, and another command or client would test
+// something else.
+func (c *Candidate) Controls() iter.Seq[Change] {
+	return c.changes(func(d *draft) []edit {
+		return slices.Concat(d.withoutEach(), d.withoutAll(), d.resets(causes.MayCause))
+	})
+}
+
+// InRounds returns the change that repeats the faults of a scenario, if one run takes so long. A
+// change of members or versions cannot be repeated.
+func (c *Candidate) InRounds(oneRun time.Duration) iter.Seq[Change] {
+	const fewest, most, together = 2, 10, 20 * time.Second
+	rounds := min(max(int(together/max(oneRun, time.Second)), fewest), most)
+	return c.changes(func(d *draft) []edit {
+		if len(d.schedule) == 0 || d.hasRounds() || d.schedule.ChangesMembers() || d.schedule.Upgrades() {
+			return nil
+		}
+		return []edit{{fmt.Sprintf("its faults %d times in a row", rounds), func() {
+			d.set("workload.duration", (time.Duration(rounds) * d.before.Workload.Duration).String())
+			d.setRounds(rounds)
+		}}}
+	})
+}
+
+// oneRound undoes InRounds.
+func (d *draft) oneRound() []edit {
+	if !d.hasRounds() {
+		return nil
+	}
+	return []edit{{"its faults only once", func() { d.setRounds(0) }}}
+}
+
+func (d *draft) hasRounds() bool { return len(d.schedule) > 0 && d.schedule[0].Times > 0 }
+
+func (d *draft) setRounds(times int) {
+	for i := range d.schedule {
+		d.schedule[i].Times = times
+	}
+}
+
+func (d *draft) onlyLast() []edit {
+	all := d.episodes()
+	if len(all) < 2 {
+		return nil
+	}
+	return []edit{d.without(slices.Concat(all[:len(all)-1]...)...)}
+}
+
+func (d *draft) withoutAll() []edit {
+	if len(d.schedule) == 0 {
+		return nil
+	}
+	return []edit{{"without faults", func() { d.dropSchedule(d.before.Shortest()) }}}
+}
+
+// dropSchedule lets the clients work for at least as long as they did with the faults.
+func (d *draft) dropSchedule(length time.Duration) {
+	d.schedule = nil
+	d.set("workload.duration", max(5*time.Second, length.Truncate(time.Second)+time.Second).String())
+	yamlnode.Drop(yamlnode.Field(d.doc, "workload"), "stop")
+}
+
+// withoutEach removes one of several faults.
+func (d *draft) withoutEach() (edits []edit) {
+	if all := slices.Concat(d.episodes()...); len(all) > 1 {
+		for _, step := range all {
+			edits = append(edits, d.without(step))
+		}
+	}
+	return edits
+}
+
+func (d *draft) without(faults ...*nemesis.Step) edit {
+	var words []string
+	for _, step := range faults {
+		words = append(words, step.Fault.String())
+	}
+	return edit{"without " + strings.Join(words, ", "), func() { d.remove(faults) }}
+}
+
+// milderFaults replaces a fault by the one that it includes, if that is written in the same way. A
+// change of members or versions stays, because later steps may depend on it.
+func (d *draft) milderFaults() (edits []edit) {
+	for _, step := range slices.Concat(d.episodes()...) {
+		kind, _ := nemesis.Find(step.Fault.Kind())
+		if kind.Traits.Includes == "" || kind.Form.Class == nemesis.Changes {
+			continue
+		}
+		old := step.Fault.String()
+		if milder, err := nemesis.ParseFault(kind.Traits.Includes + strings.TrimPrefix(old, kind.Name)); err == nil {
+			edits = append(edits, edit{milder.Kind() + " in place of " + old, func() { step.Fault = milder }})
+		}
+	}
+	return edits
+}
+
+// withoutMoments returns edits after which a fault strikes at any time, and at any node.
+func (d *draft) withoutMoments() (edits []edit) {
+	for _, p := range d.places() {
+		if isMoment(*p.step()) {
+			edits = append(edits, edit{"without until: " + p.step().Until.String(), func() { d.forgetMoment(p) }})
+		}
+	}
+	return edits
+}

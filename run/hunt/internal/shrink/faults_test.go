@@ -1,0 +1,204 @@
+package shrink
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/nemesis"
+	"schism/run/hunt/internal/causes"
+	"schism/scenario"
+)
+
+// Faults go first, in halves. Their waits and ends go with them, and the faults inside them take
+// over their nodes.
+func TestFewerFaults(t *testing.T) {
+	now := read(t, `
+name: found
+workload: {duration: 1m}
+nemesis:
+  - at: 1s
+    sequence:
+      - {pause: one, for: 1s}
+      - {wait: 1s}
+      - partition: [leader, rest]
+        name: b1
+        meanwhile:
+          - {until: leader changed, within: 5s}
+          - {kill: nodes of b1, meanwhile: [{end: b1}]}
+      - {wait: 2s}
+      - {power-loss: all, for: 1s}
+      - {wait: 3s}
+`)
+	var got []string
+	for c := range now.FewerFaults(never) {
+		var left []string
+		for _, p := range c.Scenario.Nemesis.Plan(1, c.Scenario.Workload.Duration) {
+			step, _, _ := strings.Cut(p.What.String(), ",")
+			left = append(left, strings.NewReplacer("wait ", "", ":", "", "[", "").Replace(step))
+		}
+		got = append(got, strings.Join(left, ", "))
+	}
+	const second = "partition leader, until leader changed, kill nodes of b1, end b1"
+	want := []string{
+		"",
+		"2s, power-loss all, 3s",
+		"1s, " + second + ", 2s, power-loss all, 3s",
+		"pause one, 3s",
+		"pause one, 2s, power-loss all, 3s",
+		"pause one, 1s, " + second + ", 3s",
+		"pause one, 1s, kill leader, 2s, power-loss all, 3s",
+		"pause one, 1s, partition leader, until leader changed, 2s, power-loss all, 3s",
+		"pause one, 1s, " + second + ", 2s, kill all, 3s",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+// A moment stays without the fault around it, and goes with the fault that strikes at it.
+func TestFewerFaults_Moments(t *testing.T) {
+	now := read(t, `
+name: found
+workload: {duration: 1m}
+nemesis:
+  - sequence:
+      - kill: n1
+        name: p
+        meanwhile:
+          - {until: {log: up, at: nodes of p}, within: 1s, end: p, name: m}
+          - {pause: nodes of m, for: 1s}
+`)
+	var got []string
+	for c := range now.FewerFaults(never) {
+		var left []string
+		c.Scenario.Nemesis.Each(func(step *nemesis.Step) { left = append(left, step.String()) })
+		got = append(got, strings.Join(left, "; "))
+	}
+	for _, want := range []string{
+		"until: {log: up, at: n1}, within 1s, name: m; pause: nodes of m, for 1s",
+		"kill: n1, name: p, meanwhile:; end: p",
+		"kill: n1, name: p, meanwhile:; end: p; pause: one, for 1s",
+	} {
+		if !slices.Contains(got, want) {
+			t.Errorf("%q is not among\n%s", want, strings.Join(got, "\n"))
+		}
+	}
+}
+
+// A control tests the same program with the same client, and both files run in any folder.
+func TestControls_SameProgram(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	s, err := scenario.Parse("own.yaml", []byte(`
+name: own
+cluster: {binary: /bin/sleep, nodes: 3, ports: [client], command: "sleep 60", env: {A: b}}
+client: {exec: ./client, spares: 2}
+workload: {name: append, clients: 20, timeout: 3s, loop: open, rate: 10/s, duration: 1m}
+checks: [linearizable]
+nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	now, err := Brief(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(filepath.Dir(dir))
+	var got []string
+	for c := range now.Controls() {
+		got = append(got, c.What)
+		if text, err := c.Scenario.Encode(); err != nil || !bytes.Contains(text, []byte("dir: "+dir+"\n")) {
+			t.Errorf("%s, the client has lost its folder: %v\n%s", c.What, err, text)
+		}
+	}
+	want := []string{"without pause: one", "without kill: one", "without faults", "without workload.loop"}
+	if !slices.Equal(got, want) {
+		t.Errorf("the controls are %q, want %q", got, want)
+	}
+}
+
+func TestDropIdleSteps(t *testing.T) {
+	const back = "{wait: 1s}, {until: recovered, within: 4s}, "
+	now := ofSteps(t, "{kill: n1, name: a, meanwhile: [{wait: 2s}, {end: a}]}, "+back+back+"{restart: n2}, "+back)
+	d, err := newDraft(now.Text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.dropIdleSteps()
+	want := ofSteps(t, "{kill: n1, name: a, meanwhile: [{wait: 2s}]}, "+back+"{restart: n2}, "+back)
+	if got, err := d.encode(); err != nil || !bytes.Equal(got, want.Text) {
+		t.Errorf("%v, got\n%s", err, got)
+	}
+}
+
+// Names say which recipe wrote a fault. They survive each change, but make no difference between two.
+func TestFewerFaults_Names(t *testing.T) {
+	now := ofSteps(t, "{power-loss: n1, name: a-1, for: 1s}, {power-loss: n1, name: a-11, for: 1s}")
+	var got []string
+	for c := range now.FewerFaults(never) {
+		got = append(got, fmt.Sprint(c.Scenario.Nemesis))
+	}
+	want := []string{"[]", "[at 1s power-loss: n1, name: a-11, for 1s]",
+		"[at 1s kill: n1, name: a-1, for 1s, then power-loss: n1, name: a-11, for 1s]",
+		"[at 1s power-loss: n1, name: a-1, for 1s, then kill: n1, name: a-11, for 1s]"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	text, err := ofSteps(t, "{kill: n1, name: a-1, for: 1s}, {kill: n2, name: a-11, for: 1s}, {restart: nodes of a-11}").
+		WithoutUnusedNames()
+	if err != nil || bytes.Count(text, []byte("name: a-1")) != 1 || !bytes.Contains(text, []byte("name: a-11")) {
+		t.Errorf("%v, got\n%s", err, text)
+	}
+}
+
+// A recipe can have any step. Whichever change comes first, more faults can go afterwards.
+func TestFewerFaults_AnyStep(t *testing.T) {
+	var walk func(now *Candidate, more int)
+	walk = func(now *Candidate, more int) {
+		for range now.SmallerSettings(always) {
+		}
+		changes := slices.Collect(now.FewerFaults(never))
+		if n := len(causes.Faults(now.Scenario)); n > 1 && len(changes) < 2 {
+			t.Errorf("no fault can go from\n%s", now.Text)
+		}
+		for _, c := range changes[:min(len(changes), more)] {
+			text, err := c.Scenario.Encode()
+			if err != nil {
+				t.Fatal(err)
+			}
+			walk(&Candidate{c.Scenario, text}, 0)
+		}
+	}
+	walk(ofSteps(t, `{ask: {f: write, key: x, at: leader, name: w}}, {run: "true", at: n2},
+  {failpoint: {name: append.after-fsync, at: leader, action: crash}, name: f,
+    until: fired append.after-fsync, within: 4s},
+  {cut: clients<->n1, name: p, meanwhile: [{ask: {f: read, key: x, at: nodes of p}}, {end: p}]},
+  {pause: nodes of f, until: {log: up, at: nodes of f}, within: 4s}, {until: answered w, within: 1s}`), 8)
+}
+
+func always(string) bool { return true }
+func never(string) bool  { return false }
+
+func read(t *testing.T, text string) *Candidate {
+	t.Helper()
+	s, err := scenario.Parse("", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := Brief(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func ofSteps(t *testing.T, steps string) *Candidate {
+	t.Helper()
+	return read(t, "name: a\ncluster: {options: {control: true}}\nworkload: {duration: 1m}\n"+
+		"nemesis: [{at: 1s, sequence: ["+steps+"]}]")
+}

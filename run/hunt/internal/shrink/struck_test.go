@@ -1,0 +1,78 @@
+package shrink
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/history"
+	"schism/run/hunt/internal/causes"
+	"schism/scenario"
+)
+
+// stored returns a run of a schedule in which the first faults struck these nodes.
+func stored(t *testing.T, schedule string, struck ...string) history.RunDir {
+	text := []byte("name: found\ncluster: {nodes: 5}\nworkload: {duration: 1m}\nnemesis: " + schedule)
+	s, err := scenario.Parse("", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := history.RunDir(t.TempDir())
+	rec, err := history.Create(dir.History(), history.Header{Nodes: s.Nodes()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, p := range s.Nemesis.Faults(s.Workload.Duration)[:len(struck)] {
+		fault := history.Fault{ID: i + 1, Phase: history.FaultStart, Step: p.Place(),
+			Targets: map[string][]string{"one": {struck[i]}}}
+		if _, err := rec.Record(history.Event{Process: history.Nemesis, Kind: history.Invoke, F: p.What.Fault.Kind(),
+			Value: history.Encode(fault)}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := errors.Join(rec.Close(), os.WriteFile(dir.Scenario(), text, 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// What had not struck when a run ended is not a part of the scenario that shrinks.
+func TestStruck(t *testing.T) {
+	left, err := Struck(stored(t, `
+  - at: 1s
+    sequence:
+      - partition: [leader, rest]
+        meanwhile: [{wait: 1s}, {kill: one, for: 1s}, {wait: 1s}, {pause: one, for: 1s}]
+      - {kill: leader, for: 1s}
+  - at: 3s
+    sequence: [{kill: leader, for: 1s}, {wait: 1s}]
+`, "n1", "n2"), nil, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := causes.Faults(left.Scenario), []string{"partition", "kill"}; !slices.Equal(got, want) {
+		t.Errorf("the faults %v are left, want %v", got, want)
+	}
+}
+
+// A fault of `one` stays with its node, unless a smaller cluster lacks that.
+func TestStruck_ByName(t *testing.T) {
+	dir := stored(t, "[{sequence: [{kill: one, for: 1s}, {pause: one, for: 1s}, {partition: [one, rest], for: 1s}]}]",
+		"n2", "n5", "n1")
+	for byName, faults := range map[bool][]string{
+		true:  {"kill: n2", "pause: one", "partition: [n1, rest]"},
+		false: {"kill: one", "pause: one", "partition: [one, rest]"},
+	} {
+		left, err := Struck(dir, nil, byName)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, fault := range faults {
+			if !strings.Contains(string(left.Text), fault) {
+				t.Errorf("by name: %v; the scenario lacks %q:\n%s", byName, fault, left.Text)
+			}
+		}
+	}
+}
