@@ -15,20 +15,6 @@ import (
 	"schism/scenario"
 )
 
-// sighting is what a run of the search has found.
-type sighting struct {
-	Anomalies []string          `json:"anomalies"` // the worst first
-	Messages  map[string]string `json:"messages"`
-	LastWords []string          `json:"last_words,omitempty"` // of the nodes that crashed
-	Has       []string          `json:"has,omitempty"`        // see traits
-	Earlier   []int             `json:"earlier,omitempty"`
-	After     time.Duration     `json:"after"`
-	Took      time.Duration     `json:"took,omitempty"` // the length of its history
-	// Fixed runs have given a finding its scenario, and stay with it. The others move when the hunt
-	// learns what the findings need.
-	Fixed bool `json:"fixed,omitempty"`
-}
-
 // size orders runs by how much there is to shrink. A hunt of an earlier version has no sightings.
 func (s *sighting) size() []int64 {
 	if s == nil {
@@ -165,7 +151,7 @@ func message(r *checker.Result, name string) string {
 
 func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	seen := &sighting{Anomalies: h.state.news(r), Messages: make(map[string]string),
-		After: h.spent + time.Since(h.began), Took: took(r), LastWords: lastWords(r)}
+		After: h.spent + time.Since(h.began), Took: took(r), LastWords: causes.LastWords(r)}
 	for _, name := range seen.Anomalies {
 		seen.Messages[name] = message(r, name)
 	}
@@ -319,7 +305,7 @@ func (h *hunt) absorb(known *Finding) {
 		if f.Share == 0 || f == known || f.Examined {
 			continue
 		}
-		if now, err := h.read(f); err == nil && known.explains(f.Anomalies[0], f.LastWords, h.traits(now)) {
+		if now, err := h.read(f); err == nil && known.asCause().Explains(f.Anomalies[0], f.LastWords, h.traits(now)) {
 			h.merge(f, known)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"schism/history"
 	"schism/internal/lazy"
 	"schism/run"
+	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/shrink"
 	"schism/scenario"
 )
@@ -43,25 +44,7 @@ func (s *State) left(f *Finding) time.Duration {
 	if f.Stage == counting && f.stuck() {
 		return stuckCheck * turn
 	}
-	return s.took(f) * time.Duration(scenarios*tries(share)*s.odds(f))
-}
-
-// odds estimates how many findings like this one the hunt examines for one new cause. They are
-// worse if each of its runs has what a known cause needs, and if a known cause has its symptom.
-func (s *State) odds(f *Finding) int {
-	if f.Stage > shrinkingFaults {
-		return 1
-	}
-	odds, like := 1, func(own string) bool { return symptom(own) == symptom(f.Anomalies[0]) }
-	if len(s.Suspects(f)) > 0 {
-		odds *= 3
-	}
-	for _, known := range s.Findings {
-		if known.Stage > shrinkingFaults && slices.ContainsFunc(known.Shows, like) {
-			odds *= 4
-		}
-	}
-	return odds
+	return s.took(f) * time.Duration(scenarios*tries(share)*s.causes().Odds(slices.Index(s.Findings, f)))
 }
 
 func (h *hunt) fixed(n int) bool { return h.state.Seen[n] != nil && h.state.Seen[n].Fixed }
@@ -155,7 +138,7 @@ func (h *hunt) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) (err
 			next.Failed, next.Of = 0, 0
 		}
 		if t.last != nil {
-			next.describe(f.Anomalies[0], message(t.last, f.Anomalies[0]), lastWords(t.last))
+			next.describe(f.Anomalies[0], message(t.last, f.Anomalies[0]), causes.LastWords(t.last))
 			err = errors.Join(os.RemoveAll(h.path(f.Name)), os.Rename(h.foundDir(), h.path(f.Name)))
 		}
 		if err = cmp.Or(err, h.write(&next, s)); err != nil {
@@ -165,7 +148,7 @@ func (h *hunt) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) (err
 		f.Shows = union(f.Anomalies[:1:1], t.usual()) // what is gone may have had anomalies of its own
 		for _, name := range t.shows {
 			if f.Stage == counting {
-				f.add(name, message(t.latest[name], name), lastWords(t.latest[name]))
+				f.add(name, message(t.latest[name], name), causes.LastWords(t.latest[name]))
 			}
 		}
 		also()
@@ -212,7 +195,7 @@ func (h *hunt) write(f *Finding, s *shrink.Candidate) (err error) {
 	}
 	often := fmt.Sprintf("Run %d of a hunt found it. The hunt has not counted how often this file does.", f.Runs[0])
 	if counted := f.Anomalies[0]; f.Of > 0 {
-		if counted == checker.CrashedNode && len(crashReasons(f.LastWords)) > 0 {
+		if counted == checker.CrashedNode && causes.NameAnError(f.LastWords) {
 			counted += " with this error"
 		}
 		often = fmt.Sprintf("%d of %s of this file found %s.", f.Failed, checker.ShowCount(f.Of, "run"), counted)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/shrink"
 	"schism/scenario"
 )
@@ -174,7 +175,7 @@ func took(r *checker.Result) time.Duration {
 
 // add counts a run with these anomalies, and reports whether the wanted one is among them.
 func (t *tally) add(r *checker.Result, anomalies []string) bool {
-	switch same, sure := sameCrash(t.lastWords, lastWords(r)); {
+	switch same, sure := causes.SameCrash(t.lastWords, causes.LastWords(r)); {
 	case slices.Contains(anomalies, t.wanted) && (same || !sure || t.wanted != checker.CrashedNode):
 		t.found, t.last, t.shows = t.found+1, r, union(t.shows, anomalies)
 		for _, name := range anomalies {

@@ -65,8 +65,8 @@ func (h *hunt) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candidate
 	}
 	h.update(func() {
 		has := causes.Essential(h.traits(now))
-		if known := h.state.sameCause(f, has); known != nil {
-			h.merge(f, known)
+		if i := h.state.causes().Same(slices.Index(h.state.Findings, f), has); i >= 0 {
+			h.merge(f, h.state.Findings[i])
 			return
 		}
 		if f.Needs = has; f.Stage == shrinkingFaults {

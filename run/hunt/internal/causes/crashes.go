@@ -1,4 +1,4 @@
-package hunt
+package causes
 
 import (
 	"strings"
@@ -20,8 +20,8 @@ var (
 	outOfRange = lazy.Regexp(`(?i)out( |of)(range|bounds)`)
 )
 
-// lastWords returns those of the nodes that crashed in a run.
-func lastWords(r *checker.Result) (all []string) {
+// LastWords returns those of the nodes that crashed in a run.
+func LastWords(r *checker.Result) (all []string) {
 	for _, a := range r.Anomalies {
 		all = append(all, a.LastWords...)
 	}
@@ -42,8 +42,11 @@ func crashReasons(lastWords []string) (reasons []string) {
 	return reasons
 }
 
-// sameCrash compares the last words of two crashes. sure is false unless both name their cause.
-func sameCrash(a, b []string) (same, sure bool) {
+// NameAnError reports whether last words say why a node crashed.
+func NameAnError(lastWords []string) bool { return len(crashReasons(lastWords)) > 0 }
+
+// SameCrash compares the last words of two crashes. sure is false unless both name their cause.
+func SameCrash(a, b []string) (same, sure bool) {
 	ours, theirs := crashReasons(a), crashReasons(b)
 	sure = len(ours) > 0 && len(theirs) > 0
 	for _, one := range ours {

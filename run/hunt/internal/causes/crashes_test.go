@@ -1,12 +1,10 @@
-package hunt
+package causes
 
 import (
-	"os"
 	"strings"
 	"testing"
 
 	"schism/checker"
-	"schism/run/hunt/internal/shrink"
 )
 
 // The last words of a node decide whether a finding explains its crash. Without them, the faults
@@ -31,27 +29,9 @@ func TestExplains_Crash(t *testing.T) {
 		{nilMap, nilMap, "partition", false},
 	} {
 		own := []string{checker.CrashedNode}
-		f := &Finding{Anomalies: own, LastWords: crash(c.known), Shows: own, Needs: []string{"kill"}, Stage: counting}
-		if f.explains(checker.CrashedNode, crash(c.now), []string{c.has}) != c.want {
+		f := &Finding{Anomalies: own, LastWords: crash(c.known), Shows: own, Needs: []string{"kill"}, Stage: 1}
+		if f.Explains(checker.CrashedNode, crash(c.now), []string{c.has}) != c.want {
 			t.Errorf("not as expected: %+v", c)
-		}
-	}
-}
-
-// Runs in which a node crashes with another error do not count, so the comment must not claim them.
-func TestWrite_Crash(t *testing.T) {
-	h := &hunt{o: options(t, 1)}
-	for words, want := range map[string]string{
-		"panic: no log":   "# 7 of 10 runs of this file found crashed-node with this error.\n",
-		"became follower": "# 7 of 10 runs of this file found crashed-node.\n",
-	} {
-		f := &Finding{Name: "crashed-node-1", Anomalies: []string{checker.CrashedNode}, Runs: []int{1}, Failed: 7, Of: 10,
-			LastWords: []string{words}}
-		if err := h.write(f, new(shrink.Candidate)); err != nil {
-			t.Fatal(err)
-		}
-		if text, err := os.ReadFile(h.file(f)); err != nil || !strings.HasSuffix(string(text), want) {
-			t.Errorf("the file is %q, want the end %q; error: %v", text, want, err)
 		}
 	}
 }

@@ -1,0 +1,192 @@
+// Package causes tells apart the causes of the anomalies that a hunt finds. It only judges, and
+// changes nothing.
+//
+// A hunt sees no causes, only what a run had and what it showed. So a finding explains an anomaly
+// if it causes one like it, and the run had every trait that its smallest scenario needs. A second
+// cause with the same anomaly shows in a run that lacks one of these. These rules refine that:
+//
+//   - Faults with the same effect count as one, and a fault has the effects of those that it
+//     includes. Incidental faults do not count beside others. nemesis.Traits has all three.
+//   - Anomalies that differ only by the workload count as one, such as dirty-read and G1a.
+//   - A finding that needs a feature of the workload, such as retry, is matched by that alone.
+//   - If a node crashes with an error, its last words decide instead, without numbers, paths and
+//     values. Another error is another cause, and the same error is the same cause.
+//   - Until its needs are known, a finding gets the runs that show its first anomaly.
+//   - Two findings are one if they need the same faults, and share an anomaly.
+//
+// So a bug that both a partition and a kill can show is two findings. And two bugs with the same
+// anomaly are one finding if one of them needs all faults of the other.
+package causes
+
+import (
+	"slices"
+	"time"
+
+	"schism/checker"
+)
+
+// Sighting is what a run of the search has found.
+type Sighting struct {
+	Anomalies []string          `json:"anomalies"` // the worst first
+	Messages  map[string]string `json:"messages"`
+	LastWords []string          `json:"last_words,omitempty"` // of the nodes that crashed
+	Has       []string          `json:"has,omitempty"`        // the traits of its scenario
+	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
+	After     time.Duration     `json:"after"`                // the time of the hunt
+	Took      time.Duration     `json:"took,omitempty"`       // the length of its history
+	// Fixed runs have given a finding its scenario, and stay with it. The others move when the hunt
+	// learns what the findings need.
+	Fixed bool `json:"fixed,omitempty"`
+}
+
+// Finding is what this package needs of a hunt.Finding, which describes the fields.
+type Finding struct {
+	Anomalies, Needs, Shows, Aliases, LastWords []string
+
+	Runs     []int
+	Stage    int // from stage 1 on, its needs are known
+	Examined bool
+}
+
+func (f Finding) known() bool { return f.Stage > 0 }
+
+// Findings are those of a hunt, the oldest first. Methods name one by its index.
+type Findings struct {
+	All []Finding
+	// Seen returns what a run found. That is nil for runs of an earlier version.
+	Seen func(run int) *Sighting
+}
+
+// Explains reports whether the finding may be the cause of an anomaly in a run with these traits.
+// As long as its needs are unknown, it may be the cause of all anomalies of its run.
+func (f Finding) Explains(anomaly string, lastWords, has []string) bool {
+	ours := !f.known() && !f.Examined || slices.Contains(f.Shows, anomaly)
+	if same, sure := SameCrash(f.LastWords, lastWords); sure && ours && anomaly == checker.CrashedNode {
+		return same
+	}
+	switch {
+	case f.known():
+		// Weak isolation needs nothing, and must not hide the stale reads of a partition for good.
+		like := func(own string) bool {
+			return own == anomaly || own == symptom(anomaly) || len(f.Needs) > 0 && symptom(own) == symptom(anomaly)
+		}
+		return slices.ContainsFunc(slices.Concat(f.Shows, f.Aliases), like) && Subset(f.Needs, has) ||
+			like(f.Anomalies[0]) && f.ofFeature(has)
+	case f.Examined: // it did not come back
+		return anomaly == f.Anomalies[0]
+	}
+	return slices.Contains(f.Anomalies, anomaly)
+}
+
+// ofFeature reports whether the finding needs clients that do something special, and a run has such
+// clients. Then faults and options of the cluster do not matter: any of them makes a client retry.
+func (f Finding) ofFeature(has []string) bool {
+	features := slices.DeleteFunc(slices.Clone(f.Needs), func(need string) bool { return !IsFeature(need) })
+	return len(features) > 0 && Subset(features, has)
+}
+
+// Cause returns the finding that explains an anomaly, and that the hunt knows best; or -1.
+func (fs Findings) Cause(anomaly string, in *Sighting) int {
+	best := -1
+	for i, f := range fs.All {
+		explains := f.Explains(anomaly, in.LastWords, in.Has) && f.mayClaim(anomaly, in)
+		if (explains || fs.resembles(f, anomaly, in)) && (best < 0 || f.Stage > fs.All[best].Stage) {
+			best = i
+		}
+	}
+	return best
+}
+
+// mayClaim keeps a finding with unknown needs from the runs that lack its own anomaly. Its first
+// run may have met two bugs, and all later runs with the second one would wait for its examination.
+func (f Finding) mayClaim(anomaly string, in *Sighting) bool {
+	return f.known() || f.hasSymptom(anomaly) || slices.ContainsFunc(in.Anomalies, f.hasSymptom)
+}
+
+func (f Finding) hasSymptom(anomaly string) bool { return symptom(anomaly) == symptom(f.Anomalies[0]) }
+
+// resembles reports whether a run shows in another workload what a finding with unknown needs
+// shows, and has all faults of its run.
+func (fs Findings) resembles(f Finding, anomaly string, in *Sighting) bool {
+	first := fs.Seen(f.Runs[0])
+	return !f.known() && !f.Examined && f.Anomalies[0] != anomaly && f.hasSymptom(anomaly) &&
+		first != nil && Subset(OfFaults(Essential(first.Has)), in.Has)
+}
+
+// Same returns another finding that explains the smallest scenario of finding i, or -1. That
+// scenario has these traits. Any of its anomalies is enough if both need the same faults: a cause
+// often has several.
+func (fs Findings) Same(i int, has []string) int {
+	f := fs.All[i]
+	for k, other := range fs.All {
+		if k == i || !other.known() {
+			continue
+		}
+		explained := func(anomaly string) bool { return other.Explains(anomaly, f.LastWords, has) }
+		sameFaults := len(other.Needs) > 0 && Subset(OfFaults(has), other.Needs)
+		if explained(f.Anomalies[0]) || sameFaults && slices.ContainsFunc(f.Shows, explained) {
+			return k
+		}
+	}
+	return -1
+}
+
+// Suspects returns the findings of which f, at index i, may be only another symptom. While its
+// needs are unknown, each of its runs has theirs. Later, they came first and need the same faults.
+func (fs Findings) Suspects(f Finding, i int) []int {
+	var all []int
+	for k, other := range fs.All {
+		lacks := func(n int) bool { return fs.Seen(n) == nil || !Subset(other.Needs, fs.Seen(n).Has) }
+		switch {
+		case !other.known():
+		case !f.known() && !slices.ContainsFunc(f.Runs, lacks), f.known() && k < i && sameNeeds(other, f):
+			all = append(all, k)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(one int) bool { // a power loss says more than its kill
+		return slices.ContainsFunc(all, func(other int) bool {
+			less, more := fs.All[one].Needs, fs.All[other].Needs
+			return Subset(less, more) && !Subset(more, less)
+		})
+	})
+}
+
+// sameNeeds reports whether two findings need the same faults and features, and at least one.
+func sameNeeds(a, b Finding) bool {
+	ours, theirs := WithoutOptions(a.Needs), WithoutOptions(b.Needs)
+	return len(ours) > 0 && Subset(ours, theirs) && Subset(theirs, ours)
+}
+
+// Odds estimates how many findings like finding i the hunt examines for one new cause. They are
+// worse if each of its runs has what a known cause needs, and if a known cause has its symptom.
+func (fs Findings) Odds(i int) int {
+	f, odds := fs.All[i], 1
+	if f.known() {
+		return odds
+	}
+	if len(fs.Suspects(f, i)) > 0 {
+		odds *= 3
+	}
+	for _, other := range fs.All {
+		if other.known() && slices.ContainsFunc(other.Shows, f.hasSymptom) {
+			odds *= 4
+		}
+	}
+	return odds
+}
+
+// symptom returns one name for anomalies that differ only in the workload that shows them. A read
+// that misses a write is a cycle among transactions, for example.
+func symptom(anomaly string) string {
+	switch anomaly {
+	case checker.GSingle, checker.Resurrected, checker.ReadYourWrites, checker.MonotonicReads:
+		return checker.StaleRead
+	case checker.G1a:
+		return checker.DirtyRead
+	case checker.IncompatibleOrder, checker.OffsetConflict:
+		return checker.Reordered
+	case checker.Diverged:
+		return checker.Fractured
+	}
+	return anomaly
+}
