@@ -13,6 +13,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/clustertest"
+	"schism/internal/tcprelay"
 )
 
 // quiet is how long a test watches for something that must not happen.
@@ -113,7 +114,7 @@ func TestCut_HoldsReset(t *testing.T) {
 	b := p.accept()
 	p.wantRead(b, "hello")
 	p.cut(ba)
-	reset(b)
+	tcprelay.Reset(b)
 	p.wantQuiet(a)
 	p.cut()
 	p.wantEnd(a, nil)
@@ -193,9 +194,9 @@ func TestCut_ManyDials(t *testing.T) {
 func TestProxy_FreesSlots(t *testing.T) {
 	for name, end := range map[string]func(p *pair, a, b *net.TCPConn){
 		"the dialler closes":           func(_ *pair, a, _ *net.TCPConn) { a.Close() },
-		"the dialler resets":           func(_ *pair, a, _ *net.TCPConn) { reset(a) },
+		"the dialler resets":           func(_ *pair, a, _ *net.TCPConn) { tcprelay.Reset(a) },
 		"the dialled closes":           func(_ *pair, _, b *net.TCPConn) { b.Close() },
-		"the dialled resets":           func(_ *pair, _, b *net.TCPConn) { reset(b) },
+		"the dialled resets":           func(_ *pair, _, b *net.TCPConn) { tcprelay.Reset(b) },
 		"the dialler closes, cut":      func(p *pair, a, _ *net.TCPConn) { p.cut(ab); a.Close(); p.cut() },
 		"the dialled closes, cut":      func(p *pair, _, b *net.TCPConn) { p.cut(ba); b.Close(); p.cut() },
 		"both close, cut both ways":    func(p *pair, a, b *net.TCPConn) { p.cut(ab, ba); a.Close(); b.Close(); p.cut() },

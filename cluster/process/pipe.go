@@ -2,10 +2,11 @@ package process
 
 import (
 	"errors"
-	"io"
 	"net"
 	"os"
 	"time"
+
+	"schism/internal/tcprelay"
 )
 
 // pipe relays one direction of a connection. Data that was read before a cut is written after the
@@ -33,30 +34,20 @@ func (p *pipe) run(buf []byte, n int) {
 			p.line.end()
 		}
 	}()
-	for {
+	send := func(b []byte) bool {
 		if p.usage != nil {
-			p.gate.sent.Add(uint64(n))
+			p.gate.sent.Add(uint64(len(b)))
 		}
-		clean := min(p.clean, n)
+		clean := min(p.clean, len(b))
 		p.clean -= clean
-		p.gate.noise.spoil(buf[clean:n])
-		if !p.pass(buf[:n], p.deliver) {
-			return
-		}
-		var err error
-		n, err = p.src.Read(buf)
-		switch {
-		case n > 0 || err == nil:
-			continue // the next read returns the error again
-		case errors.Is(err, io.EOF):
-			p.pass(nil, p.end(func() { _ = p.dst.CloseWrite() }))
-			return
-		case errors.Is(err, net.ErrClosed):
-			return // we closed it, and have already told dst
-		default:
-			p.pass(nil, p.end(func() { reset(p.dst) }))
-			return
-		}
+		p.gate.noise.spoil(b[clean:])
+		return p.pass(b, p.deliver)
+	}
+	if !send(buf[:n]) {
+		return
+	}
+	if end := tcprelay.Copy(p.dst, p.src, buf, send); end != nil {
+		p.pass(nil, p.end(end))
 	}
 }
 
@@ -67,7 +58,7 @@ func (p *pipe) deliver(b []byte) bool {
 	if p.write(b) == nil {
 		return true
 	}
-	p.back.pass(p.done, instant(), func() { reset(p.src) })
+	p.back.pass(p.done, instant(), func() { tcprelay.Reset(p.src) })
 	return false
 }
 

@@ -7,6 +7,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"schism/internal/tcprelay"
 )
 
 const (
@@ -108,7 +110,8 @@ func (p *proxy) relay(near *net.TCPConn) {
 func (p *proxy) connect(near *net.TCPConn, target string, probe bool, buf []byte) (far *net.TCPConn, held int) {
 	for {
 		var gone bool
-		if held, gone = p.hold(near, buf, held); gone {
+		held, gone = p.hold(near, buf, held)
+		if gone {
 			// An attempt that was given up while the link was cut never reached the target. But the client
 			// may have closed only its own half. Our close would tell it something, so it must wait for the
 			// heal. This is not necessary for our own probes.
@@ -127,7 +130,7 @@ func (p *proxy) connect(near *net.TCPConn, target string, probe bool, buf []byte
 		case err != nil:
 			// Nothing listens there. The refusal is a message from the other node, so it passes the gate
 			// back.
-			p.back.pass(p.life.Done(), instant(), func() { reset(near) })
+			p.back.pass(p.life.Done(), instant(), func() { tcprelay.Reset(near) })
 			return nil, 0
 		}
 		return far, held
@@ -195,10 +198,4 @@ func fill(conn *net.TCPConn, buf []byte, n int) (filled int, gone bool) {
 		}
 	}
 	return n, false
-}
-
-// reset closes a connection so that the other end sees an error instead of a normal close.
-func reset(conn *net.TCPConn) {
-	_ = conn.SetLinger(0) // fails only if the connection is already closed
-	conn.Close()
 }

@@ -3,7 +3,6 @@ package netns
 import (
 	"context"
 	"errors"
-	"io"
 	"net"
 	"net/netip"
 	"os"
@@ -11,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"schism/internal/tcprelay"
 )
 
 // connectTime limits the wait for a node that is cut off, or whose queue of connections is full.
@@ -63,39 +64,27 @@ func (d door) accept(l *net.TCPListener, refused func()) {
 				if errors.Is(err, unix.ECONNREFUSED) {
 					refused()
 				}
-				reset(near)
+				tcprelay.Reset(near)
 				return
 			}
 			defer far.Close()
 			var both sync.WaitGroup
-			both.Go(func() { pour(near, far) })
-			pour(far, near)
+			both.Go(func() { carry(near, far) })
+			carry(far, near)
 			both.Wait()
 		}()
 	}
 }
 
-// pour carries one direction of a connection, and also how it ends.
-func pour(from, to *net.TCPConn) {
-	buf := make([]byte, 16<<10)
-	for {
-		n, err := from.Read(buf)
-		if errors.Is(err, io.EOF) {
-			_ = to.CloseWrite() // the other direction notices an error
-			return
-		} else if err != nil {
-			reset(to)
-			return
-		}
-		if _, err := to.Write(buf[:n]); err != nil {
-			return // the other direction may still have an answer
-		}
+// carry passes on one direction of a connection, and also how it ends.
+func carry(from, to *net.TCPConn) {
+	end := tcprelay.Copy(to, from, make([]byte, 16<<10), func(b []byte) bool {
+		_, err := to.Write(b)
+		return err == nil // after an error, the other direction may still have an answer
+	})
+	if end != nil {
+		end()
 	}
-}
-
-func reset(conn *net.TCPConn) {
-	_ = conn.SetLinger(0) // fails only if the connection is already closed
-	conn.Close()
 }
 
 func (p place) listens(ctx context.Context) bool {

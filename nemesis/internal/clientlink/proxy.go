@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/tcprelay"
 )
 
 const (
@@ -91,7 +92,7 @@ func (p *proxy) run(listener net.Listener) {
 				if !p.serve(client) {
 					down.Store(true)
 					listener.Close()
-					reset(client)
+					tcprelay.Reset(client)
 				}
 				client.Close()
 			}(client, listener)
@@ -137,7 +138,8 @@ func (p *proxy) serve(client net.Conn) (accepted bool) {
 	return true
 }
 
-// carry passes on one direction of a connection, and then its end.
+// carry passes on one direction of a connection, and then its end. Unlike tcprelay.Copy, it reads on
+// while messages are held, and it passes on a reset only if the node has sent nothing before.
 func (p *proxy) carry(link cluster.Link, from, to net.Conn) {
 	var hungUp, refused atomic.Bool // refused: the node has reset the connection before its first byte
 	messages := make(chan message, mostMessages)
@@ -159,13 +161,7 @@ func (p *proxy) carry(link cluster.Link, from, to net.Conn) {
 		}
 	}
 	if refused.Load() {
-		reset(to)
+		tcprelay.Reset(to)
 	}
 	_ = to.(*net.TCPConn).CloseWrite() // it fails only if the receiver is gone
-}
-
-// reset closes a connection in a way that its client cannot take for the act of a living node.
-func reset(client net.Conn) {
-	_ = client.(*net.TCPConn).SetLinger(0) // it fails only if the connection is closed
-	client.Close()
 }
