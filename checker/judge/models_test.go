@@ -26,7 +26,8 @@ func TestModels_Judged(t *testing.T) {
 			t.Errorf("the model %s has no checker", m.Name)
 		}
 	}
-	if !slices.EqualFunc(Models(), importers.Models(), func(m Model, i importers.Model) bool { return m.Name == i.Name }) {
+	sameName := func(m Model, i importers.Model) bool { return m.Name == i.Name }
+	if !slices.EqualFunc(Models(), importers.Models(), sameName) {
 		t.Errorf("the judge has the models %s, but the importers have %v", ModelNames(), importers.Models())
 	}
 	if !slices.IsSortedFunc(Models(), func(a, b Model) int { return strings.Compare(a.Name, b.Name) }) {

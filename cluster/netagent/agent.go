@@ -35,7 +35,7 @@ type firewall interface {
 type processes interface {
 	stop() error
 	resume() error
-	look() (Processes, error)
+	count() (Processes, error)
 	// reap collects the status of orphans, which become children of the agent because it is the first
 	// process of the namespace.
 	reap()
@@ -224,7 +224,7 @@ func (a *agent) do(req Request) (answer Message, err error) {
 		err = a.install(req.From, req.Into)
 	case Look:
 		var seen Processes
-		seen, err = a.processes.look()
+		seen, err = a.processes.count()
 		seen.Held = a.holdPoll != nil
 		answer.Processes = &seen
 	case MountDisk:

@@ -51,13 +51,13 @@ func (f *fakes) tally(nonce string) map[string]cluster.Arrivals {
 func (f *fakes) dropped() (map[netip.Addr]uint64, error) {
 	return map[netip.Addr]uint64{netip.MustParseAddr("10.0.0.2"): 7}, nil
 }
-func (f *fakes) stop() error              { f.stopped = true; return nil }
-func (f *fakes) resume() error            { f.stopped = false; return nil }
-func (f *fakes) look() (Processes, error) { return Processes{Running: 1}, nil }
-func (f *fakes) reap()                    {}
-func (f *fakes) port() uint16             { return 4711 }
-func (f *fakes) send(p Probe) error       { f.sent = append(f.sent, p); return nil }
-func (f *fakes) arrivals() <-chan arrival { return f.in }
+func (f *fakes) stop() error               { f.stopped = true; return nil }
+func (f *fakes) resume() error             { f.stopped = false; return nil }
+func (f *fakes) count() (Processes, error) { return Processes{Running: 1}, nil }
+func (f *fakes) reap()                     {}
+func (f *fakes) port() uint16              { return 4711 }
+func (f *fakes) send(p Probe) error        { f.sent = append(f.sent, p); return nil }
+func (f *fakes) arrivals() <-chan arrival  { return f.in }
 
 func (f *fakes) Set(s cluster.ClockShift) error { f.clock = s; return nil }
 func (f *fakes) Keep() error                    { return nil }

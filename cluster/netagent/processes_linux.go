@@ -172,7 +172,7 @@ func (c *cgroupProcesses) signal(sig syscall.Signal, done func(process) bool, so
 	}
 }
 
-func (c *cgroupProcesses) look() (Processes, error) {
+func (c *cgroupProcesses) count() (Processes, error) {
 	list, err := c.list()
 	isHeld := func(p process) bool {
 		return slices.ContainsFunc(c.held, func(h process) bool { return h.pid == p.pid })

@@ -79,7 +79,7 @@ func TestProcesses_StopAndContinue(t *testing.T) {
 		t.Fatal(err)
 	}
 	for deadline := time.Now().Add(5 * time.Second); ; time.Sleep(time.Millisecond) {
-		seen, err := node.look()
+		seen, err := node.count()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -172,7 +172,7 @@ func TestProcesses_StartingCommand(t *testing.T) {
 
 func wantProcesses(t *testing.T, node *cgroupProcesses, want Processes) {
 	t.Helper()
-	if got, err := node.look(); err != nil || got != want {
+	if got, err := node.count(); err != nil || got != want {
 		t.Fatalf("processes: %+v, %v; want %+v", got, err, want)
 	}
 }

@@ -23,12 +23,12 @@ type detours struct {
 	mu      sync.Mutex
 	sockets socketLister
 	found   map[detour]string // the evidence
-	blind   error             // why a look was incomplete
+	blind   error             // why a scan was incomplete
 }
 
-// lookShare is the inverse of the share of one processor that the looks may take. They repeat as
+// scanShare is the inverse of the share of one processor that the scans may take. They repeat as
 // often as this allows, because a connection may last for one request only.
-const lookShare = 25
+const scanShare = 25
 
 // fault notes whether a kind of fault is in force.
 func (d *detours) fault(kind *atomic.Bool, on bool) {
@@ -45,7 +45,7 @@ func (c *running) watchSockets(ctx context.Context) {
 	for {
 		var next <-chan time.Time
 		if d.cut.Load() || d.impaired.Load() {
-			next = time.After(lookShare * c.look(onlyNew))
+			next = time.After(scanShare * c.scanSockets(true))
 		}
 		select {
 		case <-ctx.Done():
@@ -56,11 +56,9 @@ func (c *running) watchSockets(ctx context.Context) {
 	}
 }
 
-// onlyNew lets a look end early if the nodes have opened no socket since the last one.
-const onlyNew = true
-
-// look adds the detours that the sockets show now, and returns its processor time.
-func (c *running) look(onlyNew bool) time.Duration {
+// scanSockets adds the detours that the sockets show now, and returns its processor time. With
+// onlyNew, it ends early if the nodes have opened no socket since the last scan.
+func (c *running) scanSockets(onlyNew bool) time.Duration {
 	roots := make(map[int]string)
 	for name, n := range c.nodes {
 		if p := n.current(); p != nil && !p.gone() {
@@ -74,7 +72,7 @@ func (c *running) look(onlyNew bool) time.Duration {
 	if err != nil {
 		d.blind = err
 	}
-	for way, evidence := range findDetours(sockets, c.spec.Nodes, c.doors) {
+	for way, evidence := range findDetours(sockets, c.spec.Nodes, c.targets) {
 		if d.found[way] == "" {
 			d.found[way] = evidence
 		}
@@ -84,7 +82,7 @@ func (c *running) look(onlyNew bool) time.Duration {
 
 // Bypass implements cluster.Bypassable.
 func (c *running) Bypass(links []cluster.Link, lasted time.Duration) (found bool, seen string) {
-	c.look(!onlyNew)
+	c.scanSockets(false)
 	d := &c.detours
 	d.mu.Lock()
 	defer d.mu.Unlock()

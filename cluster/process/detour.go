@@ -26,29 +26,29 @@ type detour struct {
 	via  cluster.Link // whose gate it passes instead; zero: none
 }
 
-// door is an address at which a node can be reached.
-type door struct {
+// target is an address at which a node can be reached.
+type target struct {
 	node string
 	via  cluster.Link // of a proxy; zero: the node itself listens there
 }
 
-// knownDoors returns the ports of the nodes and the proxies.
-func (c *running) knownDoors() map[netip.AddrPort]door {
-	doors := make(map[netip.AddrPort]door)
+// knownTargets returns the ports of the nodes and the proxies.
+func (c *running) knownTargets() map[netip.AddrPort]target {
+	targets := make(map[netip.AddrPort]target)
 	for node, ports := range c.ports {
 		for _, r := range ports {
-			doors[netip.MustParseAddrPort(r.address())] = door{node: node}
+			targets[netip.MustParseAddrPort(r.address())] = target{node: node}
 		}
 	}
 	for at, p := range c.network.proxies {
-		doors[netip.MustParseAddrPort(p.listener.Addr().String())] = door{at.link.To, at.link}
+		targets[netip.MustParseAddrPort(p.listener.Addr().String())] = target{at.link.To, at.link}
 	}
-	return doors
+	return targets
 }
 
 // findDetours returns the detours that one list of sockets shows, with their evidence. known has
 // the addresses for TCP that schism gave out; the nodes may listen at others as well.
-func findDetours(sockets []socket, nodes []string, known map[netip.AddrPort]door) map[detour]string {
+func findDetours(sockets []socket, nodes []string, known map[netip.AddrPort]target) map[detour]string {
 	type ends struct {
 		protocol      string
 		local, remote netip.AddrPort // remote is zero for a listener
@@ -63,7 +63,7 @@ func findDetours(sockets []socket, nodes []string, known map[netip.AddrPort]door
 		}
 		owner[ends{s.protocol, s.local, s.remote}], byInode[s.inode] = s.node, s.node
 	}
-	listener := func(s socket) door {
+	listener := func(s socket) target {
 		if d, ok := known[s.remote]; ok && s.protocol == tcp {
 			return d
 		}
@@ -71,10 +71,10 @@ func findDetours(sockets []socket, nodes []string, known map[netip.AddrPort]door
 		if to := s.remote.Addr(); node == "" && (to.IsLoopback() || to == s.local.Addr()) { // it is on this machine
 			node = owner[ends{protocol: s.protocol, local: netip.AddrPortFrom(netip.Addr{}, s.remote.Port())}]
 		}
-		return door{node: node}
+		return target{node: node}
 	}
 	found := make(map[detour]string)
-	add := func(from string, to door, format string, args ...any) {
+	add := func(from string, to target, format string, args ...any) {
 		link := cluster.Link{From: from, To: to.node}
 		if to.node == "" || to.node == from || to.via == link || found[detour{link, to.via}] != "" {
 			return
@@ -93,10 +93,10 @@ func findDetours(sockets []socket, nodes []string, known map[netip.AddrPort]door
 		switch {
 		case s.protocol == unixSocket && s.peer == 0: // it has no peer, or one that is not accepted yet
 		case s.protocol == unixSocket:
-			add(s.node, door{node: byInode[s.peer]}, "%s talks to %s over a Unix socket", s.node, byInode[s.peer])
+			add(s.node, target{node: byInode[s.peer]}, "%s talks to %s over a Unix socket", s.node, byInode[s.peer])
 		case s.remote.Port() != 0:
 			other := owner[ends{s.protocol, s.remote, s.local}]
-			add(s.node, door{node: other}, "%s and %s talk directly, over %s", s.node, other, s.protocol)
+			add(s.node, target{node: other}, "%s and %s talk directly, over %s", s.node, other, s.protocol)
 		case s.received: // the kernel does not remember the sender
 			for _, from := range nodes {
 				if way := (detour{link: cluster.Link{From: from, To: s.node}}); from != s.node && found[way] == "" {

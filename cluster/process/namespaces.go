@@ -41,7 +41,7 @@ func (c *running) connect(ctx context.Context, r Runtime) error {
 	if c.network, err = newNetwork(c.spec.Nodes, c.spec.Program.Ports, c.Address); err != nil {
 		return err
 	}
-	c.doors, c.detours.changed = c.knownDoors(), make(chan struct{}, 1)
+	c.targets, c.detours.changed = c.knownTargets(), make(chan struct{}, 1)
 	return nil
 }
 
@@ -86,7 +86,8 @@ func (n *node) enter(cmd *exec.Cmd) *exec.Cmd {
 	if !filepath.IsAbs(program) {
 		program = filepath.Join(cmd.Dir, program)
 	}
-	if _, cmd.Err = exec.LookPath(program); cmd.Err == nil { // else it would look like a command that failed
+	_, cmd.Err = exec.LookPath(program)
+	if cmd.Err == nil { // else it would look like a command that failed
 		cmd.Args = append(append(n.cluster.spaces.Enter(n.name), cmd.Path), cmd.Args[1:]...)
 		cmd.Path = cmd.Args[0]
 	}

@@ -33,7 +33,7 @@ type running struct {
 	ports    map[string]map[string]*reservation
 	guards   []*reservation // keep other runs away from the ports
 	reaping  sync.WaitGroup
-	doors    map[netip.AddrPort]door
+	targets  map[netip.AddrPort]target
 	detours  detours
 	commands usage
 	starts   sync.Map // by node: a function that ends the wait of its last start
@@ -114,7 +114,8 @@ func (c *running) PauseNode(ctx context.Context, node string) error {
 		attempt, cancel := context.WithTimeout(ctx, 2*time.Second)
 		err := n.freeze(attempt, syscall.SIGSTOP, cluster.Paused)
 		stuck := err != nil && attempt.Err() != nil && ctx.Err() == nil
-		if cancel(); !stuck {
+		cancel()
+		if !stuck {
 			return err
 		}
 		if err := n.freeze(ctx, syscall.SIGCONT, cluster.Running); err != nil {

@@ -35,7 +35,7 @@ func privileged() (*syscall.SysProcAttr, error) {
 type node struct {
 	member
 	space   *space
-	close   context.CancelFunc // its doors
+	close   context.CancelFunc // its forwards
 	serving sync.WaitGroup
 }
 
@@ -74,7 +74,7 @@ func Serve(stdin io.Reader, stdout, stderr io.Writer) error {
 	return err
 }
 
-// build creates the namespaces, and the doors that are always open.
+// build creates the namespaces, and the forwards that are always open.
 func build(members []member) ([]*node, error) {
 	bridge, err := newBridge()
 	if err != nil {

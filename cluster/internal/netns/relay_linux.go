@@ -23,32 +23,32 @@ type place struct {
 	address netip.AddrPort
 }
 
-// door relays TCP connections.
-type door struct{ from, to place }
+// forward relays the TCP connections at one address to another.
+type forward struct{ from, to place }
 
 // listen listens in the namespace of the calling thread.
 func listen(at netip.AddrPort) (*net.TCPListener, error) {
 	return net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
 }
 
-// keepOpen opens doors, and returns when they are closed again: because ctx has ended, because a
+// keepOpen opens forwards, and returns when they are closed again: because ctx has ended, because a
 // connection was refused behind them, or because one did not open.
-func keepOpen(ctx context.Context, doors []door) {
+func keepOpen(ctx context.Context, forwards []forward) {
 	ctx, refused := context.WithCancel(ctx)
 	defer refused()
-	for _, d := range doors {
+	for _, f := range forwards {
 		var l *net.TCPListener
-		if d.from.space.do(func() (err error) { l, err = listen(d.from.address); return err }) != nil {
+		if f.from.space.do(func() (err error) { l, err = listen(f.from.address); return err }) != nil {
 			return
 		}
 		defer l.Close()
-		go d.accept(l, refused)
+		go f.accept(l, refused)
 	}
 	<-ctx.Done()
 }
 
 // accept returns when l is closed. The connections go on.
-func (d door) accept(l *net.TCPListener, refused func()) {
+func (f forward) accept(l *net.TCPListener, refused func()) {
 	for {
 		near, err := l.AcceptTCP()
 		if errors.Is(err, net.ErrClosed) {
@@ -59,7 +59,7 @@ func (d door) accept(l *net.TCPListener, refused func()) {
 		}
 		go func() {
 			defer near.Close()
-			far, err := d.to.dial(context.Background())
+			far, err := f.to.dial(context.Background())
 			if err != nil {
 				if errors.Is(err, unix.ECONNREFUSED) {
 					refused()

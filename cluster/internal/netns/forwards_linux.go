@@ -21,12 +21,12 @@ import (
 // longestPoll is the longest time for which a node listens and clients are still refused.
 const longestPoll = 20 * time.Millisecond
 
-// serve keeps the doors to a port open while the node listens there, until life ends. So a client
+// serve keeps the forwards to a port open while the node listens there, until life ends. So a client
 // is refused when the node would refuse it, and knows that its operation had no effect.
 func (n *node) serve(life context.Context, p port) {
 	for pause := time.Millisecond; life.Err() == nil; pause = min(2*pause, longestPoll) {
-		if doors := n.doors(life, p); doors != nil {
-			keepOpen(life, doors)
+		if forwards := n.forwards(life, p); forwards != nil {
+			keepOpen(life, forwards)
 		}
 		select {
 		case <-life.Done():
@@ -35,24 +35,25 @@ func (n *node) serve(life context.Context, p port) {
 	}
 }
 
-// doors returns the doors to a port, or nil if the node does not listen there. The one that
+// forwards returns the forwards to a port, or nil if the node does not listen there. The one that
 // readiness checks use is the last.
-func (n *node) doors(ctx context.Context, p port) (all []door) {
+func (n *node) forwards(ctx context.Context, p port) (all []forward) {
 	own, local := n.at(n.IP, p.Number), n.at(localhost, p.Number)
 	to, other := own, local
 	if !to.listens(ctx) {
-		if to, other = local, own; !to.listens(ctx) {
+		to, other = local, own
+		if !to.listens(ctx) {
 			return nil
 		}
 	}
 	// On a shared 127.0.0.1 both are one address, and scenarios mix them. With a fixed port, a node
 	// may be about to bind the other one too.
 	if p.Number == p.Reserved && !other.listens(ctx) {
-		all = append(all, door{other, to})
+		all = append(all, forward{other, to})
 	}
-	all = append(all, door{place{machine, netip.AddrPortFrom(localhost, p.Reserved)}, to})
+	all = append(all, forward{place{machine, netip.AddrPortFrom(localhost, p.Reserved)}, to})
 	if !p.Hidden {
-		all = append(all, door{place{machine, own.address}, to})
+		all = append(all, forward{place{machine, own.address}, to})
 	}
 	return all
 }
@@ -81,23 +82,23 @@ func (n *node) findHidden() error {
 // shareLocalhost lets a node reach at 127.0.0.1 what any process of the machine reaches there: its
 // services, and the other nodes. The way to those is subject to faults.
 func (n *node) shareLocalhost(all []member, services []netip.AddrPort) {
-	var doors []door
+	var forwards []forward
 	for _, m := range all {
 		for _, p := range m.Ports {
 			if m.IP != n.IP && p.Number == p.Reserved {
-				doors = append(doors, door{n.at(localhost, p.Number), n.at(m.IP, p.Number)})
+				forwards = append(forwards, forward{n.at(localhost, p.Number), n.at(m.IP, p.Number)})
 			}
 		}
 	}
 	for _, s := range services {
 		if !slices.ContainsFunc(n.Ports, func(p port) bool { return p.Number == s.Port() }) {
-			doors = append(doors, door{place{n.space, s}, place{machine, s}})
+			forwards = append(forwards, forward{place{n.space, s}, place{machine, s}})
 		}
 	}
 	_ = n.space.do(func() error {
-		for _, d := range doors {
-			if l, err := listen(d.from.address); err == nil { // a service may be listed twice
-				go d.accept(l, func() {})
+		for _, f := range forwards {
+			if l, err := listen(f.from.address); err == nil { // a service may be listed twice
+				go f.accept(l, func() {})
 			}
 		}
 		return nil
