@@ -3,6 +3,8 @@ package cluster
 import (
 	"context"
 	"time"
+
+	"schism/internal/wait"
 )
 
 // exitPoll is how often PollExit asks.
@@ -18,10 +20,7 @@ func (s Spec) PollExit(ctx context.Context, node string, broke error, gone func(
 			What: "may still run, but the connection to it broke: " + broke.Error()})
 	}
 	for ctx.Err() == nil && !gone(ctx) {
-		select {
-		case <-time.After(exitPoll):
-		case <-ctx.Done():
-		}
+		wait.For(ctx, exitPoll)
 	}
 	return Exit{Status: "exit status unknown", Excuse: "the connection to it broke before"}
 }

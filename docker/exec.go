@@ -12,6 +12,7 @@ import (
 	"github.com/docker/docker/pkg/stdcopy"
 
 	"schism/cluster"
+	"schism/internal/wait"
 )
 
 // Exec implements cluster.Cluster in the same way as docker exec.
@@ -106,9 +107,7 @@ func (n *node) execStatus(ctx context.Context, id string) (int, error) {
 		if !seen.Running {
 			return seen.ExitCode, nil
 		}
-		select {
-		case <-time.After(5 * time.Millisecond):
-		case <-ctx.Done():
+		if !wait.For(ctx, 5*time.Millisecond) {
 			return 0, ctx.Err()
 		}
 	}

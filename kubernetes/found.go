@@ -75,9 +75,7 @@ func (p *foundProgram) start(ctx context.Context) error {
 			}
 			return nil
 		}
-		select {
-		case <-time.After(10 * time.Millisecond):
-		case <-ctx.Done():
+		if !wait.For(ctx, 10*time.Millisecond) {
 			return fmt.Errorf("the kubelet has not started it again for %v, because it was killed too often: %w",
 				time.Since(ordered).Round(time.Second), ctx.Err())
 		}

@@ -12,6 +12,7 @@ import (
 	"schism/cluster"
 	"schism/cluster/netagent"
 	"schism/internal/nodeset"
+	"schism/internal/wait"
 )
 
 // Impair implements cluster.Cluster. As with cuts, the receiving node drops the packets. Packets
@@ -134,9 +135,7 @@ func (m *Mesh) sendOver(
 		if err != nil || whole || over {
 			return came, err
 		}
-		select {
-		case <-time.After(min(countPoll, time.Until(limit))):
-		case <-ctx.Done():
+		if !wait.For(ctx, min(countPoll, time.Until(limit))) {
 			return nil, m.errorf("transfer: %w", ctx.Err())
 		}
 	}

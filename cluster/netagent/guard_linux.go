@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/google/nftables"
+
+	"schism/internal/wait"
 )
 
 // undoPod continues all processes of a pod, and removes the rules of its agent.
@@ -112,9 +114,7 @@ func awaitGuard(ctx context.Context, records string) error {
 		if !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		select {
-		case <-time.After(10 * time.Millisecond):
-		case <-ctx.Done():
+		if !wait.For(ctx, 10*time.Millisecond) {
 			return fmt.Errorf("the guard of its pod has not made %s: %w", records, ctx.Err())
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"schism/cluster"
 	"schism/cluster/disk"
 	"schism/internal/noproxy"
+	"schism/internal/wait"
 )
 
 const (
@@ -75,10 +76,8 @@ func (n *node) start(ctx context.Context, ready func(context.Context, *proc) err
 		if !portTaken(err) || try == startTries {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.For(ctx, 50*time.Millisecond) {
 			return err
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }

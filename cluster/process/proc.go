@@ -12,6 +12,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/wallclock"
+	"schism/internal/wait"
 )
 
 // proc is one process of a node, from its start until it is reaped.
@@ -141,10 +142,8 @@ func (p *proc) await(ctx context.Context, want cluster.State) error {
 		if got == cluster.Stopped {
 			return fmt.Errorf("process %d has ended, but should be %s", p.pid(), want)
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.For(ctx, time.Millisecond) {
 			return fmt.Errorf("process %d is %s, but should be %s: %w", p.pid(), got, want, ctx.Err())
-		case <-time.After(time.Millisecond):
 		}
 	}
 }

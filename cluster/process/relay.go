@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/internal/tcprelay"
+	"schism/internal/wait"
 )
 
 const (
@@ -59,12 +60,10 @@ func (p *proxy) serve() {
 		conn, err := p.listener.AcceptTCP()
 		if err != nil {
 			<-p.slots
-			select {
-			case <-p.life.Done():
+			if !wait.For(p.life, 10*time.Millisecond) { // out of file descriptors: others will be closed soon
 				return
-			case <-time.After(10 * time.Millisecond): // out of file descriptors: others will be closed soon
-				continue
 			}
+			continue
 		}
 		relays.Go(func() {
 			defer func() { <-p.slots }()

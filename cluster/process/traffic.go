@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/wait"
 )
 
 // Traffic implements cluster.TrafficMeter.
@@ -16,10 +17,8 @@ func (c *running) Traffic(ctx context.Context, during time.Duration) (map[cluste
 	for link, g := range c.network.gates {
 		sent[link] = g.sent.Load()
 	}
-	select {
-	case <-ctx.Done():
+	if !wait.For(ctx, during) {
 		return nil, ctx.Err()
-	case <-time.After(during):
 	}
 	for link, g := range c.network.gates {
 		sent[link] = g.sent.Load() - sent[link]

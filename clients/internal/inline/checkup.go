@@ -13,6 +13,7 @@ import (
 	"schism/history"
 	"schism/internal/pending"
 	"schism/internal/trialkey"
+	"schism/internal/wait"
 	"schism/workload"
 )
 
@@ -151,7 +152,8 @@ func (s *session) try(ctx context.Context, n cluster.Node, timeout, pause time.D
 		if err != nil && strings.HasPrefix(a.Error, "unexpected answer") {
 			err = errors.New("say in the scenario what this answer means: with ok, value, absent or fail")
 		}
-		switch spoilt = err != nil; {
+		spoilt = err != nil
+		switch {
 		case err == nil:
 			result.right++
 		case a.Error == history.NotSent+noCreate && s.Mix[history.Write] > 0:
@@ -164,10 +166,7 @@ func (s *session) try(ctx context.Context, n cluster.Node, timeout, pause time.D
 		if late { // the other trials would take as long
 			break
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
+		wait.For(ctx, pause)
 	}
 	result.Transcript = out.String()
 	return result

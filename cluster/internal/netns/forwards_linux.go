@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"schism/cluster"
+	"schism/internal/wait"
 )
 
 // This file decides which addresses lead where. relay_linux.go carries the connections.
@@ -28,10 +29,7 @@ func (n *node) serve(life context.Context, p port) {
 		if forwards := n.forwards(life, p); forwards != nil {
 			keepOpen(life, forwards)
 		}
-		select {
-		case <-life.Done():
-		case <-time.After(pause):
-		}
+		wait.For(life, pause)
 	}
 }
 
