@@ -75,18 +75,9 @@ func (n *network) transfer(
 	if n.port == "" {
 		return nil, errors.New("cannot send test messages: the program has no peer port")
 	}
-	var mu sync.Mutex
-	var all sync.WaitGroup
-	arrived := map[cluster.Link]cluster.Arrivals{}
-	for _, l := range links {
-		all.Go(func() {
-			came := n.probes.load(ctx, n.address(l, n.port), load)
-			mu.Lock()
-			defer mu.Unlock()
-			arrived[l] = came
-		})
-	}
-	all.Wait()
+	arrived := overEach(links, func(l cluster.Link) cluster.Arrivals {
+		return n.probes.load(ctx, n.address(l, n.port), load)
+	})
 	return arrived, ctx.Err()
 }
 

@@ -119,27 +119,31 @@ func (n *network) setCuts(cut []cluster.Link) error {
 
 // probe sends a message over each link, all at the same time.
 func (n *network) probe(ctx context.Context, links []cluster.Link, wait time.Duration) (map[cluster.Link]bool, error) {
-	for _, l := range links {
-		if n.gates[l] == nil {
-			return nil, fmt.Errorf("cannot probe %v: no such link in this cluster", l)
-		}
-		if n.port == "" {
-			return nil, fmt.Errorf("cannot probe %v: the program has no peer port", l)
-		}
+	if err := n.exist(links); err != nil {
+		return nil, fmt.Errorf("cannot probe %w", err)
 	}
+	if n.port == "" && len(links) > 0 {
+		return nil, fmt.Errorf("cannot probe %v: the program has no peer port", links[0])
+	}
+	arrived := overEach(links, func(l cluster.Link) bool { return n.probes.send(ctx, n.address(l, n.port), wait) })
+	return arrived, ctx.Err()
+}
+
+// overEach calls send for all links at the same time, and returns what arrived over each.
+func overEach[T any](links []cluster.Link, send func(cluster.Link) T) map[cluster.Link]T {
 	var mu sync.Mutex
 	var all sync.WaitGroup
-	arrived := map[cluster.Link]bool{}
+	arrived := map[cluster.Link]T{}
 	for _, l := range links {
 		all.Go(func() {
-			ok := n.probes.send(ctx, n.address(l, n.port), wait)
+			came := send(l)
 			mu.Lock()
 			defer mu.Unlock()
-			arrived[l] = ok
+			arrived[l] = came
 		})
 	}
 	all.Wait()
-	return arrived, ctx.Err()
+	return arrived
 }
 
 // close ends every connection, and returns when none is left. It may be called again.
