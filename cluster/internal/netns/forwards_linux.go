@@ -22,8 +22,8 @@ import (
 // longestPoll is the longest time for which a node listens and clients are still refused.
 const longestPoll = 20 * time.Millisecond
 
-// serve keeps the forwards to a port open while the node listens there, until life ends. So a client
-// is refused when the node would refuse it, and knows that its operation had no effect.
+// serve keeps the forwards to a port open while the node listens there, until life ends. So a
+// client is refused when the node would refuse it, and knows that its operation had no effect.
 func (n *node) serve(life context.Context, p port) {
 	for pause := time.Millisecond; life.Err() == nil; pause = min(2*pause, longestPoll) {
 		if forwards := n.forwards(life, p); forwards != nil {

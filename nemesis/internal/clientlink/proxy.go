@@ -138,8 +138,8 @@ func (p *proxy) serve(client net.Conn) (accepted bool) {
 	return true
 }
 
-// carry passes on one direction of a connection, and then its end. Unlike tcprelay.Copy, it reads on
-// while messages are held, and it passes on a reset only if the node has sent nothing before.
+// carry passes on one direction of a connection, and then its end. Unlike tcprelay.Copy, it reads
+// on while messages are held, and it passes on a reset only if the node has sent nothing before.
 func (p *proxy) carry(link cluster.Link, from, to net.Conn) {
 	var hungUp, refused atomic.Bool // refused: the node has reset the connection before its first byte
 	messages := make(chan message, mostMessages)
