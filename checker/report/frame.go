@@ -8,7 +8,7 @@ import (
 	"schism/checker"
 )
 
-// frame is what the pages about many runs have in common.
+// frame is what all pages have in common.
 type frame struct {
 	Title, Run, Heading, Lede, Version string
 	Skip                               string // what a reader without a mouse can go to
@@ -35,7 +35,8 @@ func framed(text string, page any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if t, err = t.New("page").Parse(text); err != nil {
+	t, err = t.New("page").Parse(text)
+	if err != nil {
 		return nil, err
 	}
 	var b bytes.Buffer

@@ -10,14 +10,8 @@ import (
 
 // page is the data for the template.
 type page struct {
-	Policy  string
-	Style   template.CSS
-	Script  template.JS
-	Icon    template.URL
-	Title   string
-	Run     string // one line about the run, for the top bar
+	frame
 	Head    head
-	Facts   []fact
 	Parts   []part
 	Stories []storyView
 	Rest    []anomalyRow // anomalies without a story
@@ -34,9 +28,10 @@ type page struct {
 	Files   []file
 	About   string // the scenario's own description
 	YAML    string
-	Version string
 	Data    []storyData
 }
+
+func (page) Script() template.JS { return template.JS(scriptJS) }
 
 // fact is a line beside the head.
 type fact struct {
@@ -54,9 +49,8 @@ func newPage(in Input) *page {
 	nodes := nodesOf(in)
 	c := newTimeline(in.History, nodes)
 	p := &page{
-		Policy: policy(scriptJS), Style: template.CSS(styleCSS), Script: template.JS(scriptJS),
-		Run: runLine(in), Version: in.Result.Versions.Schism,
-		Facts: facts(in), YAML: plain(in.Scenario.YAML), About: ellipsis(plain(in.Scenario.Description), 1000),
+		frame: frame{Skip: "verdict", Run: runLine(in), Version: in.Result.Versions.Schism, Facts: facts(in)},
+		YAML:  plain(in.Scenario.YAML), About: ellipsis(plain(in.Scenario.Description), 1000),
 	}
 	var stories []story
 	stories, p.Rest = c.stories(in.Result.Anomalies)

@@ -4,13 +4,11 @@
 package report
 
 import (
-	"bytes"
 	"crypto/sha256"
 	_ "embed" // for the page's template, style and script
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"html/template"
 	"io"
 	"io/fs"
 
@@ -63,15 +61,11 @@ func Write(w io.Writer, in Input) error {
 	if in.History == nil || in.Result == nil {
 		return errors.New("report: it needs a history and a result; run `schism check` on the run directory first")
 	}
-	t, err := template.New("page").Parse(pageHTML + storyHTML)
+	page, err := framed(pageHTML, newPage(in))
+	if err == nil {
+		_, err = w.Write(page)
+	}
 	if err != nil {
-		return fmt.Errorf("report: %w", err)
-	}
-	var b bytes.Buffer
-	if err := t.Execute(&b, newPage(in)); err != nil {
-		return fmt.Errorf("report: %w", err)
-	}
-	if _, err := w.Write(b.Bytes()); err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
 	return nil
