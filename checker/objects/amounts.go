@@ -23,7 +23,8 @@ import (
 //
 // The check is incomplete: it compares a read only with the start and with the read that returned
 // last before it, and a sum between the two limits may be impossible too.
-func refuteCounter(_ context.Context, k *key) []*finding {
+func refuteCounter(_ context.Context, of *key) []*finding {
+	k := counterKey{of}
 	var adds, reads []*op
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == counterAdd {
@@ -105,7 +106,7 @@ func (t totals) before(event int64) sums { return t.sums[t.count(event)] }
 
 // wrongSum returns the finding of a read outside the limits that follow from base, which is an
 // earlier read or the start.
-func (k *key) wrongSum(r, base *op, least, most int64) *finding {
+func (k counterKey) wrongSum(r, base *op, least, most int64) *finding {
 	f := &finding{Name: checker.NonLinearizable, Focus: k.source(r), Ops: []*history.Operation{k.source(r)}}
 	grows := true
 	var last *op // the last add that was acknowledged before the read
@@ -151,7 +152,7 @@ func (k *key) wrongSum(r, base *op, least, most int64) *finding {
 }
 
 // outOfReach describes a read that is outside the limits.
-func (k *key) outOfReach(f *finding, r, base *op, least, most int64) {
+func (k counterKey) outOfReach(f *finding, r, base *op, least, most int64) {
 	limit := fmt.Sprint("at least ", least)
 	if r.n > most {
 		limit = fmt.Sprint("at most ", most)

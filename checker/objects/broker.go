@@ -73,14 +73,15 @@ type brokerKey struct {
 // Decide implements engine.Key.
 func (b *brokerKey) Decide(ctx context.Context) {
 	k := b.key
-	if b.Why = k.unsupported; b.Why != "" {
+	b.Why = k.unsupported
+	if b.Why != "" {
 		return
 	}
 	found := neverEnqueued(ctx, k)
 	for _, f := range found {
 		f.Name = checker.DirtyRead // also if the message was sent later
 	}
-	end, open := k.emptied(), 0
+	end, open := emptied(k), 0
 	if end != none {
 		missing := b.undelivered(k.ops[end].call)
 		open = -len(missing)
@@ -90,7 +91,8 @@ func (b *brokerKey) Decide(ctx context.Context) {
 	}
 	b.unseen = len(b.undelivered(never))
 	open += b.unseen
-	if b.decided(checker.Valid, found); len(found) == 0 && open > 0 {
+	b.decided(checker.Valid, found)
+	if len(found) == 0 && open > 0 {
 		b.Verdict = checker.Unknown
 		b.Why = fmt.Sprintf("%s did not come out, and no dequeue found the queue empty after that, so they may still be "+
 			"in it", checker.ShowCount(open, "acknowledged message"))
@@ -100,7 +102,7 @@ func (b *brokerKey) Decide(ctx context.Context) {
 // emptied returns the last dequeue that found the queue empty, if nothing came out after it, or
 // none. While a message waits to be delivered again, a queue looks empty. So earlier answers prove
 // nothing.
-func (k *key) emptied() int32 {
+func emptied(k *key) int32 {
 	end, last := int32(none), int64(none)
 	for i := range k.ops {
 		switch o := &k.ops[i]; {

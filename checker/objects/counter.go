@@ -57,6 +57,9 @@ func Counter(l checker.Limits) checker.Checker {
 	}}
 }
 
+// counterKey has the methods that only counters need.
+type counterKey struct{ *key }
+
 func parseCounter(k *key, from *history.Operation, o *op) (bool, error) {
 	switch from.F {
 	case history.Add:
@@ -64,7 +67,7 @@ func parseCounter(k *key, from *history.Operation, o *op) (bool, error) {
 		n, err := wholeNumber(from.Input)
 		o.n = n
 		if err == nil && from.Outcome != history.Fail {
-			err = k.addToSums(n)
+			err = counterKey{k}.addToSums(n)
 		}
 		return true, err
 	case history.Read:
@@ -82,7 +85,7 @@ func parseCounter(k *key, from *history.Operation, o *op) (bool, error) {
 // addToSums updates the sum of all positive adds and the sum of all negative ones. Within these two
 // sums a counter stays in every order of its adds. If they exceed 64 bits, the key is not judged,
 // because the model does not define whether such a counter stops, fails or wraps around.
-func (k *key) addToSums(n int64) error {
+func (k counterKey) addToSums(n int64) error {
 	if n > 0 && k.sums.up > math.MaxInt64-n || n < 0 && k.sums.down < math.MinInt64-n {
 		return fmt.Errorf("with this add of %d the sum of all adds may exceed 64 bits", n)
 	}
@@ -137,7 +140,7 @@ func decideCounter(k *key) ([]*finding, bool) {
 
 // schedule lets the adds of a counter take effect as late as possible.
 type schedule struct {
-	key        *key
+	key        counterKey
 	lastRead   []int64 // sum → the last call among reads of that sum or less, or -1
 	lastReadOp []int32
 	pending    pendingReturns // called operations that will return
@@ -147,7 +150,7 @@ type schedule struct {
 }
 
 func newSchedule(k *key) *schedule {
-	c := &schedule{key: k, done: make([]bool, len(k.ops))}
+	c := &schedule{key: counterKey{k}, done: make([]bool, len(k.ops))}
 	adds := 0
 	for i := range k.ops {
 		if k.ops[i].kind == counterAdd {
@@ -243,7 +246,7 @@ func (c *schedule) apply(add int32, now int64) *finding {
 
 // tooMuch returns the finding of a read that showed more than the adds that had been called when it
 // returned.
-func (k *key) tooMuch(read int32) *finding {
+func (k counterKey) tooMuch(read int32) *finding {
 	r := &k.ops[read]
 	f := &finding{Focus: k.source(r), Ops: []*history.Operation{k.source(r)}}
 	asked := int64(0)
@@ -265,7 +268,7 @@ func (k *key) tooMuch(read int32) *finding {
 
 // refused returns the number of failed adds that were called before an event, and the sum of those
 // above zero.
-func (k *key) refused(event int64) (n int, sum int64) {
+func (k counterKey) refused(event int64) (n int, sum int64) {
 	for i := range k.fails {
 		if o := &k.fails[i]; o.call < event {
 			n, sum = n+1, saturated(sum, max(o.n, 0))
@@ -275,7 +278,7 @@ func (k *key) refused(event int64) (n int, sum int64) {
 }
 
 // apartFromFailed returns ", apart from 2 that failed", or nothing.
-func (k *key) apartFromFailed(event int64) string {
+func (k counterKey) apartFromFailed(event int64) string {
 	if n, _ := k.refused(event); n > 0 {
 		return fmt.Sprintf(", apart from %d that failed", n)
 	}
@@ -283,7 +286,7 @@ func (k *key) apartFromFailed(event int64) string {
 }
 
 // belowNothing returns the finding of a read below 0.
-func (k *key) belowNothing(read *op) *finding {
+func (k counterKey) belowNothing(read *op) *finding {
 	r := k.source(read)
 	return &finding{
 		Name: checker.DirtyRead, Focus: r, Ops: []*history.Operation{r},
@@ -296,7 +299,7 @@ func (k *key) belowNothing(read *op) *finding {
 // tooLittle returns the finding of a read that showed less than the counter certainly was when it
 // was called. The best proof is an earlier read and the adds that were called after it and
 // acknowledged before this one. Otherwise it is an earlier read that showed more.
-func (k *key) tooLittle(read int32) *finding {
+func (k counterKey) tooLittle(read int32) *finding {
 	r := &k.ops[read]
 	base, adds := k.missedAdds(r)
 	if adds == nil {
@@ -324,7 +327,7 @@ func (k *key) tooLittle(read int32) *finding {
 
 // missedAdds finds the adds that the read r should have shown, as few as prove it. They were called
 // after an earlier read of at most r's sum had returned, or after the start (base is nil).
-func (k *key) missedAdds(r *op) (base *op, adds []*op) {
+func (k counterKey) missedAdds(r *op) (base *op, adds []*op) {
 	var before []*op // the adds that were acknowledged before r, with the last called first
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == counterAdd && o.ret < r.call {
@@ -353,7 +356,7 @@ func (k *key) missedAdds(r *op) (base *op, adds []*op) {
 }
 
 // wentBack returns the finding of two reads of which the later one showed less.
-func (k *key) wentBack(r *op) *finding {
+func (k counterKey) wentBack(r *op) *finding {
 	var more *op
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == counterRead && o.ret < r.call && o.n > r.n && (more == nil || o.ret > more.ret) {

@@ -13,7 +13,8 @@ import (
 // checkEndOfCounter compares the final states of the nodes with the sum of all adds, or else the
 // last reads. It only judges counters whose amounts are all above zero. For others it would need an
 // order.
-func checkEndOfCounter(k *key, found []*finding) []*finding {
+func checkEndOfCounter(of *key, found []*finding) []*finding {
+	k := counterKey{of}
 	var least, most int64 // the sum of the acknowledged adds, and the sum of all that may have happened
 	for i := range k.ops {
 		o := &k.ops[i]
@@ -35,7 +36,8 @@ func checkEndOfCounter(k *key, found []*finding) []*finding {
 		n := int64(0)
 		if v := s.State[k.name]; !history.IsNil(v) {
 			var err error
-			if n, err = wholeNumber(v); err != nil {
+			n, err = wholeNumber(v)
+			if err != nil {
 				return found // the key holds another kind of value: the reads have reported it
 			}
 		}
@@ -47,7 +49,8 @@ func checkEndOfCounter(k *key, found []*finding) []*finding {
 	if highest >= least {
 		return found
 	}
-	if found = k.withLostForGood(found); slices.ContainsFunc(found, isLoss) {
+	found = k.withLostForGood(found)
+	if slices.ContainsFunc(found, isLoss) {
 		return found // the reads show which adds are gone
 	}
 	return append(withoutStale(found), k.lostAdds(highest, least))
@@ -57,7 +60,7 @@ func isLoss(f *finding) bool { return f.Name == checker.LostWrite }
 
 // withLostForGood turns a read that shows too little into a lost write, if the counter never makes
 // up for it: no later read counts all acknowledged adds, and the last one certainly misses some.
-func (k *key) withLostForGood(found []*finding) []*finding {
+func (k counterKey) withLostForGood(found []*finding) []*finding {
 	if len(found) != 1 || found[0].Name != checker.StaleRead && found[0].Name != checker.Reordered {
 		return found
 	}
@@ -121,7 +124,7 @@ func (k *key) withLostForGood(found []*finding) []*finding {
 // lasting reports whether the last of all reads show the state of the whole system, and not that of
 // a copy that lags behind. They do if the run ended with such reads. Otherwise a majority of the
 // nodes must have answered them, for a second or until all adds were over.
-func (k *key) lasting(all, low []*op, afterAdds bool) bool {
+func (k counterKey) lasting(all, low []*op, afterAdds bool) bool {
 	if looks := k.h.FinalLooks; looks != nil && looks.Read == looks.Keys && afterAdds {
 		return true
 	}
@@ -148,7 +151,7 @@ func withoutStale(found []*finding) []*finding {
 	return rest
 }
 
-func (k *key) tooMuchAtEnd(s nodes.State, n, most int64) *finding {
+func (k counterKey) tooMuchAtEnd(s nodes.State, n, most int64) *finding {
 	f := &finding{Focus: s.Op, Ops: []*history.Operation{s.Op}}
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == counterAdd {
@@ -164,7 +167,7 @@ func (k *key) tooMuchAtEnd(s nodes.State, n, most int64) *finding {
 
 // lostAdds returns the finding of a counter that is too low on every node, although all nodes had
 // caught up.
-func (k *key) lostAdds(held, least int64) *finding {
+func (k counterKey) lostAdds(held, least int64) *finding {
 	asked := k.final.FirstRead()
 	f := &finding{Name: checker.LostWrite, Focus: asked, Ops: []*history.Operation{asked}}
 	var last *history.Operation

@@ -11,7 +11,7 @@ import (
 // nameSurplus names the finding of a read that shows more than most, the sum of all adds by then.
 // An add that counts twice is a duplicate apply, and a refused add that counts is a dirty read. If
 // both fit, the message has both, and only an add that was sent several times decides the name.
-func (k *key) nameSurplus(f *finding, read *op, most int64) {
+func (k counterKey) nameSurplus(f *finding, read *op, most int64) {
 	room := read.n // what the read shows beyond the adds that it had to show
 	var adds []op
 	var step int64 // all their amounts are multiples of it
@@ -51,7 +51,7 @@ func gcd(a, b int64) int64 {
 // suspect marks the add of a finding that most likely took effect twice, and reports whether there
 // is any add. It is the last one that was sent several times. Otherwise it is the last one that
 // hung, because systems repeat a request after a time-out.
-func (k *key) suspect(f *finding) bool {
+func (k counterKey) suspect(f *finding) bool {
 	adds := slices.DeleteFunc(slices.Clone(f.Ops), func(o *history.Operation) bool { return o.F != history.Add })
 	if len(adds) == 0 {
 		return false

@@ -33,6 +33,12 @@ func (k *key) unordered(focus *op, ats []int32) *finding {
 	return f
 }
 
+// pair starts a finding that two operations prove. The first one is its focus.
+func (k *key) pair(name string, p [2]int32) *finding {
+	focus, other := k.source(&k.ops[p[0]]), k.source(&k.ops[p[1]])
+	return &finding{Name: name, Focus: focus, Ops: []*history.Operation{focus, other}}
+}
+
 // withWriters adds to a proof the writer of each observed value, if only one operation can have
 // written it. The proof holds without these writers, but is hard to understand.
 func (k *key) withWriters(ats []int32) []int32 {

@@ -39,7 +39,8 @@ func newJudgement(k *key, l checker.Limits) *judgement {
 // Decide implements engine.Key.
 func (j *judgement) Decide(ctx context.Context) {
 	k, o := j.key, j.key.object
-	if j.Why = k.unsupported; j.Why != "" {
+	j.Why = k.unsupported
+	if j.Why != "" {
 		return
 	}
 	if o.decide != nil {
@@ -65,14 +66,6 @@ func (j *judgement) Decide(ctx context.Context) {
 			return
 		}
 	}
-	if o.chooseUnknown != nil {
-		if chosen := o.chooseUnknown(k); chosen != nil {
-			if found, _ := o.decide(chosen); len(found) == 0 {
-				j.decided(checker.Valid, nil)
-				return
-			}
-		}
-	}
 	j.Own = j.search(k.ops)
 }
 
@@ -87,7 +80,8 @@ func (j *judgement) search(ops []op) search.Search {
 }
 
 func (j *judgement) decided(v checker.Verdict, found []*finding) {
-	if j.Verdict, j.found = v, found; len(found) > 0 {
+	j.Verdict, j.found = v, found
+	if len(found) > 0 {
 		j.Verdict = checker.Invalid
 	}
 }

@@ -44,11 +44,10 @@ type key struct {
 	unsupported string  // why it cannot be judged at all, or empty
 	final       nodes.End
 
-	ids       map[string]int32 // canonical text of a value → its number
-	texts     []string         // number of a value → its text
-	registers map[string]int32 // for a group of registers: name → number
-	fails     []op             // changing operations that failed
-	sums      sums             // for a counter: of all adds that may have happened
+	ids   map[string]int32 // canonical text of a value → its number
+	texts []string         // number of a value → its text
+	fails []op             // changing operations that failed
+	sums  sums             // for a counter: of all adds that may have happened
 }
 
 func byKey(h *history.History) []*key {
@@ -70,7 +69,7 @@ func byKey(h *history.History) []*key {
 // normalize leaves out failed operations, and reads without an answer. Changes with an unknown
 // outcome never return.
 func (k *key) normalize() {
-	k.ids, k.registers = make(map[string]int32), make(map[string]int32)
+	k.ids = make(map[string]int32)
 	k.ops = make([]op, 0, len(k.sources))
 	var o op // shared by all iterations, because its address escapes
 	for _, at := range k.sources {

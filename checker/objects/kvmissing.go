@@ -20,7 +20,7 @@ const (
 	maxComparisons = 2_000_000
 )
 
-// refuteKV looks for a get that does not show a text that was written before it began.
+// refuteKV comparisons for a get that does not show a text that was written before it began.
 //
 // Theorem: a get shows the text of the last put and what was appended to it. So this put is one of
 // its sources: the puts that were called before the get returned, and whose text begins that of the
@@ -41,8 +41,8 @@ func refuteKV(_ context.Context, k *key) []*finding {
 			writes = append(writes, int32(i))
 		}
 	}
-	looks := 0
-	for i := 0; i < len(k.ops) && looks < maxComparisons; i++ {
+	comparisons := 0
+	for i := 0; i < len(k.ops) && comparisons < maxComparisons; i++ {
 		get := &k.ops[i]
 		if get.kind != kvGet {
 			continue
@@ -50,12 +50,12 @@ func refuteKV(_ context.Context, k *key) []*finding {
 		var sources []int32
 		since := int64(none)
 		for n := range lengths {
-			looks++
+			comparisons++
 			if n > len(get.text) {
 				continue
 			}
 			for _, p := range puts[get.text[:n]] {
-				looks++
+				comparisons++
 				if k.ops[p].call > get.ret {
 					break
 				}
@@ -63,19 +63,19 @@ func refuteKV(_ context.Context, k *key) []*finding {
 			}
 		}
 		for _, w := range writes[sort.Search(len(writes), func(i int) bool { return k.ops[writes[i]].call > since }):] {
-			looks++
+			comparisons++
 			if k.ops[w].call > get.call {
 				break
 			}
 			if k.ops[w].ret < get.call && !strings.Contains(get.text, k.ops[w].text) {
-				return []*finding{k.missingText(int32(i), w, sources)}
+				return []*finding{missingText(k, int32(i), w, sources)}
 			}
 		}
 	}
 	return nil
 }
 
-func (k *key) missingText(get, write int32, sources []int32) *finding {
+func missingText(k *key, get, write int32, sources []int32) *finding {
 	f := &finding{Name: checker.StaleRead, Focus: k.source(&k.ops[get])}
 	w := k.source(&k.ops[write])
 	f.Ops = []*history.Operation{f.Focus, w}

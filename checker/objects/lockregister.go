@@ -42,7 +42,7 @@ func decideAsRegister(ctx context.Context, l checker.Limits, k *key) (checker.Ve
 
 // twoAtOnce explains an acquire that made two holders: from the call of another acquire on, two
 // more were acknowledged than the releases of their owners can have undone.
-func (k *key) twoAtOnce(f *finding, focus *op, ats []int32) bool {
+func twoAtOnce(k *key, f *finding, focus *op, ats []int32) bool {
 	if focus.kind != lockAcquire || focus.unknown() {
 		return false
 	}

@@ -30,17 +30,17 @@ func MaxRegister(l checker.Limits) checker.Checker {
 			}
 			return held, held == o.n
 		},
-		showState: func(k *key, state any) string { return k.showMax(state.(int64)) },
+		showState: func(_ *key, state any) string { return showMax(state.(int64)) },
 		describe: func(k *key, o *op) string {
 			if o.kind == maxWrite {
 				return fmt.Sprintf("wrote %s = %d", checker.ShowKey(k.name), o.n)
 			}
-			return fmt.Sprintf("read %s = %s", checker.ShowKey(k.name), k.showMax(o.n))
+			return fmt.Sprintf("read %s = %s", checker.ShowKey(k.name), showMax(o.n))
 		},
 	}}
 }
 
-func (k *key) showMax(n int64) string {
+func showMax(n int64) string {
 	if n == math.MinInt64 {
 		return "nil"
 	}
@@ -94,7 +94,8 @@ func decideMax(k *key) (reasons []*finding, whole bool) {
 	slices.SortFunc(returned, func(a, b int32) int { return cmp.Compare(k.ops[a].ret, k.ops[b].ret) })
 	greatest := make([]int32, len(returned)) // for each place, the operation up to there with the greatest number
 	for i, at := range returned {
-		if greatest[i] = at; i > 0 && k.ops[greatest[i-1]].n >= k.ops[at].n {
+		greatest[i] = at
+		if i > 0 && k.ops[greatest[i-1]].n >= k.ops[at].n {
 			greatest[i] = greatest[i-1]
 		}
 	}
@@ -122,7 +123,7 @@ func decideMax(k *key) (reasons []*finding, whole bool) {
 		by, _ := slices.BinarySearchFunc(returned, moment,
 			func(at int32, event int64) int { return cmp.Compare(k.ops[at].ret, event) })
 		if by > 0 && k.ops[greatest[by-1]].n > read.n {
-			return []*finding{k.belowMax(int32(i), greatest[by-1], write)}, true
+			return []*finding{belowMax(k, int32(i), greatest[by-1], write)}, true
 		}
 	}
 	return nil, true
@@ -130,7 +131,7 @@ func decideMax(k *key) (reasons []*finding, whole bool) {
 
 // belowMax returns the finding of a read that shows less than an earlier operation wrote or showed.
 // If the write of the value that it shows was called during the read, it is part of the proof.
-func (k *key) belowMax(read, more, write int32) *finding {
+func belowMax(k *key, read, more, write int32) *finding {
 	f := k.pair(checker.StaleRead, [2]int32{read, more})
 	f.Message = fmt.Sprintf("%s, although %s", k.describe(&k.ops[read]), k.describe(&k.ops[more]))
 	if k.ops[more].kind == maxRead {

@@ -13,7 +13,7 @@ import (
 // access is one read or write of a register within a transaction.
 type access struct {
 	writes   bool
-	register int32
+	register int32 // the number of its name, as a JSON string
 	value    int32
 }
 
@@ -37,13 +37,16 @@ func MultiRegister(l checker.Limits) checker.Checker {
 	}}
 }
 
+// groupKey has the methods that only groups of registers need.
+type groupKey struct{ *key }
+
 // byGroup groups the transactions that share a register, directly or through others. The same name
 // in different keys is a different register.
 func byGroup(h *history.History) []*key {
 	var keys []*key
 	all := byKey(h)
 	for _, k := range all {
-		for _, g := range k.groups(h) {
+		for _, g := range groups(h, k) {
 			if len(all) > 1 {
 				g.name = k.name + ": " + g.name
 			}
@@ -53,7 +56,7 @@ func byGroup(h *history.History) []*key {
 	return keys
 }
 
-func (k *key) groups(h *history.History) []*key {
+func groups(h *history.History, k *key) []*key {
 	union := unionFind{}
 	of := make([]string, len(k.sources)) // one register of each transaction; "" if it cannot be parsed
 	for i, at := range k.sources {
@@ -112,7 +115,7 @@ func parseTxn(k *key, from *history.Operation, o *op) (bool, error) {
 			return false, fmt.Errorf("an append to %s: a group of registers supports only reads and writes; "+
 				"use the model list-append for lists", checker.ShowKey(m.Register))
 		}
-		a := access{writes: m.Kind == history.Writes, register: k.register(m.Register), value: none}
+		a := access{writes: m.Kind == history.Writes, register: k.id(history.Encode(m.Register)), value: none}
 		if history.Text(m.Value) != string(k.h.Header.Initial.Of(m.Register)) {
 			a.value = k.id(m.Value)
 		}
@@ -178,13 +181,13 @@ func showRegisters(k *key, state any) string {
 		}) {
 			continue // the number of a value, not of a register
 		}
-		words = append(words, k.showRegister(register, v))
+		words = append(words, groupKey{k}.showRegister(register, v))
 	}
 	return strings.Join(words, ", ")
 }
 
 // showRegister returns "x = 1".
-func (k *key) showRegister(register, value int32) string {
+func (k groupKey) showRegister(register, value int32) string {
 	name := k.plainName(register)
 	v := k.h.Header.Initial.Of(name)
 	if value != none {
@@ -193,17 +196,7 @@ func (k *key) showRegister(register, value int32) string {
 	return checker.ShowKey(name) + " = " + checker.ShowValue(v)
 }
 
-// register returns the number of a register.
-func (k *key) register(name string) int32 {
-	id, known := k.registers[name]
-	if !known {
-		id = k.id(history.Encode(name))
-		k.registers[name] = id
-	}
-	return id
-}
-
-func (k *key) plainName(register int32) (name string) {
+func (k groupKey) plainName(register int32) (name string) {
 	json.Unmarshal([]byte(k.texts[register]), &name) // Encode made this text
 	return name
 }
@@ -215,7 +208,7 @@ func describeTxn(k *key, o *op) string {
 		if a.writes {
 			verb = "wrote "
 		}
-		words = append(words, verb+k.showRegister(a.register, a.value))
+		words = append(words, verb+groupKey{k}.showRegister(a.register, a.value))
 	}
 	return checker.ShowList(words) + " in one transaction"
 }

@@ -24,7 +24,7 @@ const (
 // a register.
 func Mutex(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
-		noun: "lock", parse: parseLock, decide: decideLock, observed: observedOfLock, explain: (*key).twoAtOnce,
+		noun: "lock", parse: parseLock, decide: decideLock, observed: observedOfLock, explain: twoAtOnce,
 		decidable:  func(k *key) *key { return k.withoutRepeats(lockAcquire) },
 		decideMore: decideAsRegister,
 		start:      func(*key) any { return int32(none) },
@@ -32,7 +32,7 @@ func Mutex(l checker.Limits) checker.Checker {
 			if state.(int32) == none {
 				return "free"
 			}
-			return "held" + k.asOwner(state.(int32))
+			return "held" + lockKey{k}.asOwner(state.(int32))
 		},
 		step: func(_ *key, state any, o *op) (any, bool) {
 			holder := state.(int32)
@@ -46,12 +46,15 @@ func Mutex(l checker.Limits) checker.Checker {
 		},
 		describe: func(k *key, o *op) string {
 			return map[int8]string{lockAcquire: "acquired ",
-				lockRelease: "released "}[o.kind] + checker.ShowKey(k.name) + k.asOwner(o.value)
+				lockRelease: "released "}[o.kind] + checker.ShowKey(k.name) + lockKey{k}.asOwner(o.value)
 		},
 	}}
 }
 
-func (k *key) asOwner(owner int32) string {
+// lockKey has the methods that only locks need.
+type lockKey struct{ *key }
+
+func (k lockKey) asOwner(owner int32) string {
 	if k.texts[owner] == "null" {
 		return ""
 	}
@@ -109,7 +112,8 @@ func (h *hold) low() int64 { return min(h.f, h.s) }
 // Examples for the conditions: release 1; acquire 1, release 1, release 1; acquire 1, acquire 2,
 // release 1, release 2; and acquire 1, then acquire 2 and release 2 during a release 1 that began
 // before them.
-func decideLock(k *key) (reasons []*finding, whole bool) {
+func decideLock(of *key) (reasons []*finding, whole bool) {
+	k := lockKey{of}
 	holds := make([]hold, len(k.texts))
 	for v := range holds {
 		holds[v] = hold{owner: int32(v), acquire: none, release: none}
@@ -137,7 +141,7 @@ func decideLock(k *key) (reasons []*finding, whole bool) {
 		case h.release != none && k.ops[h.release].ret < k.ops[h.acquire].call:
 			return []*finding{k.notYetHeld(h.release, h.acquire)}, true
 		}
-		h.setInterval(k)
+		h.setInterval(of)
 		blocks = append(blocks, h)
 	}
 	return k.overlap(blocks), true
@@ -159,7 +163,7 @@ func (h *hold) setInterval(k *key) {
 	}
 }
 
-func (k *key) overlap(blocks []hold) []*finding {
+func (k lockKey) overlap(blocks []hold) []*finding {
 	slices.SortFunc(blocks, func(a, b hold) int { return cmp.Compare(a.low(), b.low()) })
 	open := none // the last forward block
 	for i := range blocks {
@@ -174,7 +178,7 @@ func (k *key) overlap(blocks []hold) []*finding {
 	return nil
 }
 
-func (k *key) twoHolders(a, b *hold) *finding {
+func (k lockKey) twoHolders(a, b *hold) *finding {
 	late, early := b, a
 	if k.ops[late.acquire].call < k.ops[early.acquire].call {
 		late, early = early, late
@@ -190,7 +194,7 @@ func (k *key) twoHolders(a, b *hold) *finding {
 	return f
 }
 
-func (k *key) describeHold(h *hold) string {
+func (k lockKey) describeHold(h *hold) string {
 	a := k.source(&k.ops[h.acquire])
 	if k.ops[h.acquire].unknown() {
 		return fmt.Sprintf("client %v had acquired %s%s, which its release shows", a.Process, checker.ShowKey(k.name),
@@ -200,7 +204,7 @@ func (k *key) describeHold(h *hold) string {
 		checker.ShowPlace("at", a), checker.ShowTime(a.ReturnTime))
 }
 
-func (k *key) describeRelease(h *hold) string {
+func (k lockKey) describeRelease(h *hold) string {
 	if h.release == none {
 		return " and never released it"
 	}
@@ -211,7 +215,7 @@ func (k *key) describeRelease(h *hold) string {
 	return " and asked to release it only at " + at
 }
 
-func (k *key) releasedTwice(first, again int32) *finding {
+func (k lockKey) releasedTwice(first, again int32) *finding {
 	f := k.pair(checker.DuplicateApply, [2]int32{again, first})
 	f.Message = fmt.Sprintf("%s, although %s and this owner acquired it only once", k.describe(&k.ops[again]),
 		k.describe(&k.ops[first]))
@@ -227,7 +231,7 @@ func (k *key) releasedTwice(first, again int32) *finding {
 	return f
 }
 
-func (k *key) notHeldBy(release int32) *finding {
+func (k lockKey) notHeldBy(release int32) *finding {
 	owner := k.ops[release].value
 	f := &finding{Name: checker.DirtyRead, Focus: k.source(&k.ops[release])}
 	f.Ops = []*history.Operation{f.Focus}
@@ -241,7 +245,7 @@ func (k *key) notHeldBy(release int32) *finding {
 	return f
 }
 
-func (k *key) notYetHeld(release, acquire int32) *finding {
+func (k lockKey) notYetHeld(release, acquire int32) *finding {
 	f := k.pair(checker.NonLinearizable, [2]int32{release, acquire})
 	f.Message = k.endedBefore(&k.ops[release], f.Ops[1])
 	f.Proof = "only its holder can release a lock."

@@ -34,10 +34,6 @@ type object struct {
 	// decideMore decides most keys that decide cannot judge. The verdict Unknown means that the key
 	// stays undecided. nil: there is no such check.
 	decideMore func(context.Context, checker.Limits, *key) (checker.Verdict, []*finding)
-	// chooseUnknown chooses the effects of the unknown operations of a key, so that decide can judge
-	// it. If the result is linearizable, so is the key. If not, the key stays undecided. nil: there is
-	// no such choice.
-	chooseUnknown func(*key) *key
 	// search returns a search that is made for this object, or nil. nil: orderSearch is used.
 	search func([]op) search.Search
 	// helps reports whether a change can make another operation fit. It is for objects in which other

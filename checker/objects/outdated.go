@@ -95,8 +95,8 @@ func (k *key) unwritten(f *finding, focus *op, seen access, later *op) {
 	f.Name, f.Ops = checker.DirtyRead, []*history.Operation{f.Focus}
 	f.Proof = "no operation that may have taken effect wrote this value."
 	name, refused := k.name, k.refusedWrite(seen)
-	if len(k.registers) > 0 {
-		name = k.plainName(seen.register)
+	if f.Focus.F == history.Txn {
+		name = groupKey{k}.plainName(seen.register)
 	}
 	switch {
 	case later != nil:

@@ -24,7 +24,8 @@ const projectTime = 2 * time.Second
 //
 // The check is incomplete: two registers may each be linearizable, but not together. A register is
 // left out if one transaction wrote to it twice, because only one value would count as written.
-func refuteByRegister(ctx context.Context, k *key) []*finding {
+func refuteByRegister(ctx context.Context, of *key) []*finding {
+	k := groupKey{of}
 	alone := *k.h
 	alone.Operations, alone.Faults, alone.Roles = nil, nil, nil // messages get these later
 	p := projection{alone: &alone, hard: make(map[string]bool)}
@@ -87,7 +88,7 @@ var asTransactions = strings.NewReplacer("'s cas changed ", "'s transaction chan
 
 // ofRegister turns an anomaly of a single register into a finding of the group. The same operations
 // prove it.
-func (k *key) ofRegister(a checker.Anomaly) *finding {
+func (k groupKey) ofRegister(a checker.Anomaly) *finding {
 	f := &finding{Name: a.Name, Focus: k.h.Operation(a.Focus), Message: asTransactions.Replace(messageBody(a)),
 		Proof: "register " + checker.ShowKey(a.Key) + " alone, without the others, allows no order of these operations."}
 	for _, call := range a.Ops {

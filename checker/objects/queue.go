@@ -32,13 +32,13 @@ const (
 // be assigned to the dequeues without an answer. A search decides the others.
 func Queue(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
-		noun: "queue", parse: parseQueue, refute: refuteQueue, observed: observedInQueue,
-		decide:        func(k *key) ([]*finding, bool) { return decideQueue(k, true) },
-		chooseUnknown: func(k *key) *key { return chooseQueue(k, true) },
-		decidable:     func(k *key) *key { return k.withoutRepeats(queueEnqueue) },
-		start:         func(*key) any { return "" },
-		step:          stepQueue,
-		showState:     showElements,
+		noun: "queue", parse: parseQueue, observed: observedInQueue,
+		decide:     func(k *key) ([]*finding, bool) { return decideQueue(k, true) },
+		decideMore: decideByChoice(true),
+		decidable:  func(k *key) *key { return k.withoutRepeats(queueEnqueue) },
+		start:      func(*key) any { return "" },
+		step:       stepQueue,
+		showState:  showElements,
 		describe: func(k *key, o *op) string {
 			switch o.kind {
 			case queueEnqueue:

@@ -2,9 +2,28 @@ package objects
 
 import (
 	"cmp"
+	"context"
 	"math"
 	"slices"
+
+	"schism/checker"
 )
+
+// decideByChoice decides a queue that refuteQueue proves wrong, or that chooseQueue completes to a
+// linearizable one.
+func decideByChoice(ordered bool) func(context.Context, checker.Limits, *key) (checker.Verdict, []*finding) {
+	return func(ctx context.Context, _ checker.Limits, k *key) (checker.Verdict, []*finding) {
+		if found := refuteQueue(ctx, k); len(found) > 0 {
+			return checker.Invalid, found
+		}
+		if chosen := chooseQueue(k, ordered); chosen != nil {
+			if found, _ := decideQueue(chosen, ordered); len(found) == 0 {
+				return checker.Valid, nil
+			}
+		}
+		return checker.Unknown, nil
+	}
+}
 
 // chooseQueue assigns values to the dequeues without an answer, and removes those for which no
 // value is left. The result is one of the histories that may have happened. If it is linearizable,

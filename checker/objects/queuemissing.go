@@ -204,7 +204,7 @@ func (q *queueValues) goneValues(by int32, values, takers []int32) *finding {
 		f.Proof = fmt.Sprintf("only %s without an answer can have taken a value by then, one value each, and these "+
 			"are %d values.", checker.ShowCount(n, "dequeue"), len(values))
 	}
-	if slices.ContainsFunc(values, func(e int32) bool { return k.dequeued(k.ops[e].value) }) { // equal messages
+	if slices.ContainsFunc(values, func(e int32) bool { return dequeued(k, k.ops[e].value) }) { // equal messages
 		shows = "too few answers show " + map[bool]string{true: "this value", false: "these values"}[len(takers) == 0]
 	}
 	if o.kind == queueDequeue {
@@ -222,7 +222,7 @@ func (q *queueValues) goneValues(by int32, values, takers []int32) *finding {
 }
 
 // dequeued reports whether an answer shows a value.
-func (k *key) dequeued(v int32) bool {
+func dequeued(k *key, v int32) bool {
 	return slices.ContainsFunc(k.ops, func(o op) bool { return o.kind == queueDequeue && o.value == v })
 }
 

@@ -32,10 +32,13 @@ func Set(l checker.Limits) checker.Checker {
 			if o.kind == setAdd {
 				return fmt.Sprintf("added %s to %s", k.show(o.value), checker.ShowKey(k.name))
 			}
-			return fmt.Sprintf("read %s = %s", checker.ShowKey(k.name), k.showSet(o.list))
+			return fmt.Sprintf("read %s = %s", checker.ShowKey(k.name), setKey{k}.showSet(o.list))
 		},
 	}}
 }
+
+// setKey has the methods that only sets need.
+type setKey struct{ *key }
 
 func parseSet(k *key, from *history.Operation, o *op) (bool, error) {
 	switch from.F {
@@ -46,7 +49,7 @@ func parseSet(k *key, from *history.Operation, o *op) (bool, error) {
 		if from.Outcome != history.OK {
 			return false, nil
 		}
-		list, twice, err := k.elements(from.Output)
+		list, twice, err := setKey{k}.elements(from.Output)
 		o.list, o.text, o.value = list, pack(list), twice
 		if twice != none {
 			o.text = "not a set"
@@ -58,7 +61,7 @@ func parseSet(k *key, from *history.Operation, o *op) (bool, error) {
 
 // elements returns the elements of a list as sorted numbers without repetitions, and an element
 // that appears twice, or none.
-func (k *key) elements(v history.Value) (list []int32, twice int32, err error) {
+func (k setKey) elements(v history.Value) (list []int32, twice int32, err error) {
 	var all []json.RawMessage
 	if !history.IsNil(v) {
 		if err := json.Unmarshal(v, &all); err != nil {
@@ -78,7 +81,7 @@ func (k *key) elements(v history.Value) (list []int32, twice int32, err error) {
 	return slices.Compact(list), twice, nil
 }
 
-func (k *key) showSet(list []int32) string {
+func (k setKey) showSet(list []int32) string {
 	const most = 8
 	var words []string
 	for _, v := range list[max(0, len(list)-most):] {
@@ -166,7 +169,7 @@ func decideSet(k *key) (reasons []*finding, whole bool) {
 
 // layers holds the order of the reads and elements of a set.
 type layers struct {
-	key       *key
+	key       setKey
 	writer    []int32 // by element: the add of it that was called first, or none
 	acked     []int32 // by element: the add of it that returned first, or none
 	layer     []int32 // by element, from 1 on; 0: no read shows it
@@ -177,7 +180,7 @@ type layers struct {
 }
 
 func newLayers(k *key) *layers {
-	l := &layers{key: k, writer: make([]int32, len(k.texts)), layer: make([]int32, len(k.texts)),
+	l := &layers{key: setKey{k}, writer: make([]int32, len(k.texts)), layer: make([]int32, len(k.texts)),
 		lastSeen: make([]int64, len(k.texts))}
 	l.acked = make([]int32, len(k.texts))
 	for v := range l.writer {
@@ -185,7 +188,8 @@ func newLayers(k *key) *layers {
 	}
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == setAdd {
-			if l.acked[o.value] = k.earlier(l.acked[o.value], int32(i)); l.writer[o.value] == none {
+			l.acked[o.value] = l.key.earlier(l.acked[o.value], int32(i))
+			if l.writer[o.value] == none {
 				l.writer[o.value] = int32(i)
 			}
 		} else {
@@ -200,7 +204,8 @@ func newLayers(k *key) *layers {
 	}
 	before := int32(none)
 	for _, r := range l.reads {
-		if l.violation = l.addRead(before, r); l.violation != nil {
+		l.violation = l.addRead(before, r)
+		if l.violation != nil {
 			return l
 		}
 		before = r
@@ -295,7 +300,7 @@ func (l *layers) sweep() []*finding {
 }
 
 // earlier returns the operation that returned first. Either may be none.
-func (k *key) earlier(a, b int32) int32 {
+func (k setKey) earlier(a, b int32) int32 {
 	if a == none || b != none && k.ops[b].ret < k.ops[a].ret {
 		return b
 	}
@@ -311,7 +316,7 @@ type violations struct {
 	overtaken [][2]int32 // an add, and an older one that is missing in a read of the first
 }
 
-func (w *violations) compare(k *key, op, add, read int32) {
+func (w *violations) compare(k setKey, op, add, read int32) {
 	before := func(other int32) bool { return other != none && k.ops[other].ret < k.ops[op].call }
 	isAdd := k.ops[op].kind == setAdd
 	switch {

@@ -63,14 +63,15 @@ func (s *setFullKey) Decide(context.Context) {
 	if s.Why != "" {
 		return
 	}
-	s.decided(checker.Valid, s.key.setFull(s.figures))
-	if len(s.found) == 0 && s.key.unread() {
+	k := setKey{s.key}
+	s.decided(checker.Valid, k.setFull(s.figures))
+	if len(s.found) == 0 && k.unread() {
 		s.Verdict = checker.Unknown
 		s.Why = "no read was called after an add had been acknowledged, so no read had to show an element"
 	}
 }
 
-func (k *key) unread() bool {
+func (k setKey) unread() bool {
 	first := int64(never)
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == setAdd {
@@ -89,7 +90,7 @@ type elementReads struct {
 }
 
 // setFull returns the anomalies of a set, at most one of each name.
-func (k *key) setFull(figures map[string]float64) []*finding {
+func (k setKey) setFull(figures map[string]float64) []*finding {
 	lives := make([]elementReads, len(k.texts))
 	for v := range lives {
 		lives[v].add = none
@@ -139,7 +140,7 @@ func (k *key) setFull(figures map[string]float64) []*finding {
 
 // impossible finds the first read with an element that is there twice, and the first with one that
 // was never added. It also records which reads showed which element.
-func (k *key) impossible(lives []elementReads) []*finding {
+func (k setKey) impossible(lives []elementReads) []*finding {
 	var twice, never *finding
 	for i := range k.ops {
 		o := &k.ops[i]
@@ -168,7 +169,7 @@ func (k *key) impossible(lives []elementReads) []*finding {
 //
 // It goes through the reads from the last one back, and is done with an element at the first read
 // that misses it. So the cost is the total size of all reads, plus the number of elements.
-func (k *key) findAbsent(lives []elementReads) {
+func (k setKey) findAbsent(lives []elementReads) {
 	shown := make([]int, len(lives)) // by which read, counted from 1
 	var rest []int32                 // known elements that all reads so far show
 	for v := range lives {
@@ -197,14 +198,14 @@ func (k *key) findAbsent(lives []elementReads) {
 	}
 }
 
-func (k *key) heldAtEnd(v int32) bool {
+func (k setKey) heldAtEnd(v int32) bool {
 	return slices.ContainsFunc(k.final.States, func(s nodes.State) bool {
 		list, _, err := k.elements(s.State[k.name])
 		return err == nil && slices.Contains(list, v)
 	})
 }
 
-func (k *key) lostElement(l *elementReads) *finding {
+func (k setKey) lostElement(l *elementReads) *finding {
 	f := &finding{Name: checker.LostWrite, Focus: k.source(l.absent)}
 	known := k.source(l.known)
 	f.Ops = []*history.Operation{known, f.Focus}

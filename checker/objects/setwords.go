@@ -42,7 +42,7 @@ func (l *layers) findings(w violations) []*finding {
 }
 
 // clearest returns the clearest pair by time.
-func (k *key) clearest(pairs [][2]int32) [2]int32 {
+func (k setKey) clearest(pairs [][2]int32) [2]int32 {
 	slices.SortFunc(pairs, func(a, b [2]int32) int { return int(a[0] - b[0]) })
 	return checker.Clearest(pairs, func(p [2]int32) time.Duration {
 		return k.source(&k.ops[p[0]]).CallTime - k.source(&k.ops[p[1]]).ReturnTime
@@ -65,11 +65,6 @@ func (l *layers) isLost(missing [2]int32) bool {
 		list, _, err := k.elements(s.State[k.name])
 		return err != nil || slices.Contains(list, v)
 	})
-}
-
-func (k *key) pair(name string, p [2]int32) *finding {
-	focus, other := k.source(&k.ops[p[0]]), k.source(&k.ops[p[1]])
-	return &finding{Name: name, Focus: focus, Ops: []*history.Operation{focus, other}}
 }
 
 func (l *layers) lostWrite(p [2]int32) *finding {
@@ -177,7 +172,7 @@ func (l *layers) missing() (w violations) {
 }
 
 // apart returns the finding of two reads that each show an element that the other misses.
-func (k *key) apart(a, b int32) *finding {
+func (k setKey) apart(a, b int32) *finding {
 	if k.ops[a].call > k.ops[b].call {
 		a, b = b, a
 	}
@@ -191,7 +186,7 @@ func (k *key) apart(a, b int32) *finding {
 }
 
 // shownTwice returns the finding of an element that is in a set more than once.
-func (k *key) shownTwice(by *history.Operation, did string, v int32) *finding {
+func (k setKey) shownTwice(by *history.Operation, did string, v int32) *finding {
 	f := &finding{Name: checker.DuplicateApply, Focus: by, Ops: []*history.Operation{by}}
 	f.Message = fmt.Sprintf("%s, with %s in it more than once", did, k.show(v))
 	for i := range k.ops {
@@ -222,7 +217,8 @@ func (k *key) neverAdded(by *history.Operation, did string, v int32) *finding {
 
 // checkFinalSet looks for elements in the final states of the nodes that are there twice, that
 // cannot be there, or that are missing.
-func checkFinalSet(k *key, found []*finding) []*finding {
+func checkFinalSet(of *key, found []*finding) []*finding {
+	k := setKey{of}
 	has := func(name string) bool {
 		return slices.ContainsFunc(found, func(f *finding) bool { return f.Name == name })
 	}
@@ -257,7 +253,7 @@ func checkFinalSet(k *key, found []*finding) []*finding {
 
 // notHeld finds the first element that was acknowledged, but that no node held at the end and no
 // later read showed.
-func (k *key) notHeld(held map[int32]bool, found []*finding) []*finding {
+func (k setKey) notHeld(held map[int32]bool, found []*finding) []*finding {
 	asked := k.final.FirstRead()
 	later := make(map[int32]bool)
 	for i := range k.ops {

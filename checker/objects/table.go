@@ -189,7 +189,7 @@ func refuteTable(ctx context.Context, k *key) []*finding {
 	}
 	for i := range k.ops {
 		for _, row := range k.ops[i].list {
-			k.checkShownRow(&k.ops[i], row, lives[row], &found)
+			checkShownRow(k, &k.ops[i], row, lives[row], &found)
 		}
 	}
 	rows := slices.Sorted(maps.Keys(lives))
@@ -198,14 +198,14 @@ func refuteTable(ctx context.Context, k *key) []*finding {
 		at, _ := slices.BinarySearch(rows, scan.value)
 		for ; !scan.changes && at < len(rows) && scan.covers(rows[at]); at++ {
 			if !scan.shows(rows[at]) {
-				k.checkMissingRow(scan, lives[rows[at]], &found)
+				checkMissingRow(k, scan, lives[rows[at]], &found)
 			}
 		}
 	}
 	return found
 }
 
-func (k *key) checkShownRow(scan *op, row int32, l *rowLife, found *engine.Findings) {
+func checkShownRow(k *key, scan *op, row int32, l *rowLife, found *engine.Findings) {
 	s := k.source(scan)
 	got := func() string { return fmt.Sprintf("%s returned the row %d", engine.ShowAt(s), row) }
 	if l == nil || len(l.inserts) == 0 {
@@ -223,7 +223,7 @@ func (k *key) checkShownRow(scan *op, row int32, l *rowLife, found *engine.Findi
 	}
 }
 
-func (k *key) checkMissingRow(scan *op, l *rowLife, found *engine.Findings) {
+func checkMissingRow(k *key, scan *op, l *rowLife, found *engine.Findings) {
 	if len(l.inserts) == 0 || l.inserts[0].ret > scan.call || len(l.deletes) > 0 && l.deletes[0].call < scan.ret {
 		return
 	}

@@ -23,13 +23,14 @@ const shortSearch = 48 << 20
 // of dependencies that hold in every order. If it finds neither, the group stays undecided.
 //
 // If values recur, txn may need all the time. So two cheaper checks come first.
-func decideAsTransactions(ctx context.Context, l checker.Limits, k *key) (checker.Verdict, []*finding) {
+func decideAsTransactions(ctx context.Context, l checker.Limits, of *key) (checker.Verdict, []*finding) {
+	k := groupKey{of}
 	if k.writesRecur() {
-		if found := refuteByRegister(ctx, k); len(found) > 0 {
+		if found := refuteByRegister(ctx, of); len(found) > 0 {
 			return checker.Invalid, found
 		}
 		var p search.Problem
-		newOrderSearch(k, k.ops, shortSearch).Continue(&p, time.Now().Add(search.UntilEnd(ctx)/2))
+		newOrderSearch(of, k.ops, shortSearch).Continue(&p, time.Now().Add(search.UntilEnd(ctx)/2))
 		if p.Verdict == checker.Valid {
 			return checker.Valid, nil
 		}
@@ -41,7 +42,7 @@ func decideAsTransactions(ctx context.Context, l checker.Limits, k *key) (checke
 	if len(check.Anomalies) == 0 {
 		return check.Verdict, nil
 	}
-	found := slices.DeleteFunc(refuteByRegister(ctx, k),
+	found := slices.DeleteFunc(refuteByRegister(ctx, of),
 		func(f *finding) bool { return f.Name == checker.NonLinearizable })
 	if len(found) > 0 {
 		return checker.Invalid, found // an anomaly of a single register is the simplest explanation
@@ -56,7 +57,7 @@ func decideAsTransactions(ctx context.Context, l checker.Limits, k *key) (checke
 }
 
 // writesRecur reports whether a value was written twice to a register.
-func (k *key) writesRecur() bool {
+func (k groupKey) writesRecur() bool {
 	written := make(map[access]bool)
 	for i := range k.ops {
 		for _, a := range k.ops[i].txn {
@@ -70,7 +71,7 @@ func (k *key) writesRecur() bool {
 }
 
 // transactions returns the operations of the group.
-func (k *key) transactions() []history.Operation {
+func (k groupKey) transactions() []history.Operation {
 	if len(k.sources) == len(k.h.Operations) {
 		return k.h.Operations
 	}
@@ -83,7 +84,7 @@ func (k *key) transactions() []history.Operation {
 
 // ofTransactions turns an anomaly of the transactions into a finding of the group. The same
 // operations prove it. If a single stale value explains the anomaly, the message says only that.
-func (k *key) ofTransactions(a checker.Anomaly) *finding {
+func (k groupKey) ofTransactions(a checker.Anomaly) *finding {
 	f := &finding{Name: a.Name, Message: messageBody(a), Proof: a.Proof}
 	var ats []int32
 	for _, call := range a.Ops {

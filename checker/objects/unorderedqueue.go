@@ -18,7 +18,7 @@ func UnorderedQueue(l checker.Limits) checker.Checker {
 	c := Queue(l).(Checker)
 	c.object.noun = "unordered queue"
 	c.object.decide = func(k *key) ([]*finding, bool) { return decideQueue(k, false) }
-	c.object.chooseUnknown = func(k *key) *key { return chooseQueue(k, false) }
+	c.object.decideMore = decideByChoice(false)
 	c.object.start = func(*key) any { return pack([]int32{0}) }
 	c.object.step = stepUnordered
 	c.object.helps = func(change, other *op) bool {
