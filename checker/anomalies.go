@@ -1,5 +1,15 @@
 package checker
 
+import (
+	_ "embed" // for the table of anomalies
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"gopkg.in/yaml.v3"
+)
+
 // The names of anomalies that checkers find.
 const (
 	StaleRead       = "stale-read"
@@ -55,566 +65,47 @@ const (
 )
 
 // Anomalies returns every kind, the worst first.
-func Anomalies() []AnomalyKind {
-	return []AnomalyKind{
-		{
-			Name: LostWrite, Title: "Lost write",
-			About:       "an acknowledged write is gone, although nothing overwrote it",
-			Heading:     "A write was lost",
-			Conclusion:  "The acknowledged value is gone.",
-			Contradicts: MissingValue,
-			ForbiddenBy: EveryLevel,
-			More: `The write was acknowledged, but later reads, or the states of the nodes at the end, show an older value. Or
-an element of a queue was never dequeued, yet the queue is empty. Or a list kept growing without an element that a
-transaction had appended. Or a counter stays too low until the end. Typical causes: the system acknowledges a write
-before a majority has it on disk, a restart truncates the log, or a node without all committed entries wins an
-election.`,
-			Example: Example{Model: "append", Events: `
-1 append x 1
-1 ok
-1 append x 2
-1 ok
-2 append x 3
-2 ok
-3 read x
-3 ok [1,3]
-`},
-		},
-		{
-			Name: Resurrected, Title: "Resurrected",
-			About:       "a deleted value is there again",
-			Heading:     "A deleted value returned",
-			Conclusion:  "The deleted value is back.",
-			Contradicts: OtherValue,
-			More: `A delete was acknowledged, but a later read or scan shows the value, or the nodes hold it at the end.
-Typical causes: a restart or a compaction drops the marker of the delete before the value, a replica that missed the
-delete repairs the others, or the read was stale.`,
-			Example: Example{Model: "delete-register", Events: `
-1 write x 1
-1 ok
-1 delete x
-1 ok
-2 read x
-2 ok 1
-`},
-		},
-		{
-			Name: OffsetConflict, Title: "Offset conflict",
-			About:       "one offset of a log, or one revision of a key, has two values",
-			Heading:     "One offset has two values",
-			Conclusion:  "The log has forked.",
-			Contradicts: Nothing,
-			More: `Two senders or consumers saw different values at the same place. Typical cause: a leader acknowledges or
-serves a record that a majority does not have, and the next leader uses its offset again.`,
-			Example: Example{Model: "log", Events: `
-1 send x 7
-1 ok 0
-2 poll x 0
-2 ok [[0,8]]
-3 send x 8
-3 ok 0
-`},
-		},
-		{
-			Name: SkippedRecord, Title: "Skipped record",
-			About:       "a consumer of a log or a watch missed a record, and got a later one",
-			Heading:     "A consumer missed a record",
-			Conclusion:  "An earlier record is missing.",
-			Contradicts: Nothing,
-			More: `The record exists: its sender got this offset or revision, or another consumer got the record. Typical
-causes: the record was lost, or a compaction dropped it and the system did not say so.`,
-			Example: Example{Model: "watch", Events: `
-1 delete x
-1 ok 5
-1 write x 7
-1 ok 6
-2 watch x 5
-2 ok [[6,7]]
-`},
-		},
-		{
-			Name: OutOfOrder, Title: "Out of order",
-			About:       "a consumer got a record again or after a later one, or a sender's offsets went back",
-			Heading:     "Records came out of order",
-			Conclusion:  "Offsets only grow.",
-			Contradicts: Nothing,
-			More: `Typical causes: a consumer resumes at a node that is behind, or a new leader continues from an older end of
-the log.`,
-			Example: Example{Model: "log", Events: `
-1 send x 7
-1 ok 0
-2 poll x 1
-2 ok [[0,7]]
-`},
-		},
-		{
-			Name: Diverged, Title: "Diverged",
-			About:       "the final reads of the nodes differ",
-			Heading:     "The nodes disagree",
-			Conclusion:  "The final reads differ.",
-			Contradicts: Nothing,
-			More: `The system may answer with old values, but its nodes must agree at the end. They did not, although all
-faults were over and they had time. Typical cause: a node passes on each change only once, and a fault lost it. Found
-by each check that allows stale reads.`,
-		},
-		{
-			Name: DuplicateApply, Title: "Duplicate apply",
-			About:       "one write or append took effect twice",
-			Conclusion:  "One operation took effect twice.",
-			Contradicts: Nothing,
-			ForbiddenBy: EveryLevel,
-			More: `An element is in a list more often than it was appended, or a counter is too high. Or one node showed a
-value of a register, then another one, and then the first one again, while its only write was open. If a refused
-write or an old copy explains the history too, the anomaly is non-linearizable, and its message names this cause as
-a possible one. Typical cause: a client, a proxy or a follower retries after a lost answer, and the system treats the
-retry as a new operation. Sessions prevent it: each operation carries a client number and a sequence number, and the
-state machine drops duplicates.`,
-			Example: Example{Model: "append", Events: `
-1 append x 1
-1 ok
-2 read x
-2 ok [1,1]
-`},
-		},
-		{
-			Name: DuplicateID, Title: "Duplicate id",
-			About:       "a generator returned one id twice",
-			Conclusion:  "Each id is returned only once.",
-			Contradicts: Nothing,
-			More: `Two operations got the same id. Typical causes: a new leader continues from a counter that was not on disk,
-or two nodes that cannot reach each other take ids from the same range.`,
-			Example: Example{Model: "unique-ids", Events: `
-1 generate ids
-1 ok 7
-2 generate ids
-2 ok 7
-`},
-		},
-		{
-			Name: DirtyRead, Title: "Dirty read",
-			About:       "a client or node saw a value whose write had definitely failed",
-			Conclusion:  "No operation can have written it.",
-			Contradicts: FailedWrite,
-			ForbiddenBy: EveryLevel,
-			More: `The writer got an answer that proves that the write was refused. Yet a reader saw the value, or a node's
-own state had it at the end. A write with an unknown outcome never counts as failed.`,
-			Example: Example{Model: "register", Events: `
-1 write x 1
-1 fail
-2 read x
-2 ok 1
-`},
-		},
-		{
-			Name: SplitBrain, Title: "Split brain",
-			About:       "two nodes acknowledged writes as leaders of one term, or two clients held one lock",
-			Heading:     "Two leaders in one term",
-			Conclusion:  "One term has one leader at most.",
-			Contradicts: EarlierHolder,
-			More: `Leaders: both nodes reported that they led the same term, before their write was sent and after it was
-answered. Typical cause: a node votes twice in a term, because it forgot its vote in a restart or never checked it.
-This anomaly only covers leadership; other checks find the damage to the data.
-Locks (workload mutex): a client acquired a lock while another one held it. Typical causes: the first acquire was
-acknowledged and then lost, or the lock expired while its holder was still using it.`,
-			Example: Example{Model: "mutex", Events: `
-1 acquire x "a"
-1 ok
-2 acquire x "b"
-2 ok
-`},
-		},
-		{
-			Name: Fractured, Title: "Fractured",
-			About:       "two nodes hold different states at the same applied index",
-			Heading:     "The nodes disagree",
-			Conclusion:  "The nodes hold different states.",
-			Contradicts: OtherNode,
-			More: `At the end of a run, when all nodes have caught up, schism reads the state of each node. Replicas that
-applied the same log must have the same state. If they differ, either the log forked, or applying it is not
-deterministic.`,
-		},
-		{
-			Name: StaleRead, Title: "Stale read",
-			About: "a read returned a value that had been overwritten before the read began",
-			More: `A write was acknowledged, then a read began, and it returned the old value. Typical cause: a leader that is
-cut off with a minority answers from its own state, without checking that it still leads. The read-index protocol or a
-leader lease prevents it.`,
-			Example: Example{Model: "register", Events: `
-1 write x 1
-1 ok
-2 read x
-2 ok null
-`},
-		},
-		{
-			Name: Reordered, Title: "Reordered",
-			About: "two reads of a list contradict each other about the order of elements",
-			More: `A list only grows at its end, so each read must be a prefix of every later read. If not, nodes applied the
-same appends in different orders, or a node lost state.`,
-			Example: Example{Model: "append", Events: `
-1 append x 1
-2 append x 2
-3 read x
-3 ok [1,2]
-4 read x
-4 ok [2,1]
-`},
-		},
-		{
-			Name: IncompatibleOrder, Title: "Incompatible order",
-			About:       "no order of the appends to a list explains the reads",
-			Contradicts: MissedAppend,
-			ForbiddenBy: EveryLevel,
-			More: `Of two reads of a list, neither is a prefix of the other; or the appends of one transaction are incomplete or
-in the wrong order. So at least one read returned something that was never in the real list.`,
-			Example: Example{Model: "list-append", Events: `
-1 txn - [["append","x",1]]
-1 ok
-2 txn - [["append","x",2]]
-2 ok
-3 txn - [["r","x",null]]
-3 ok [["r","x",[1,2]]]
-4 txn - [["r","x",null]]
-4 ok [["r","x",[2,1]]]
-`},
-		},
-		{
-			Name: G1a, Title: "Aborted read (G1a)",
-			About:       "a transaction read a value from an aborted transaction",
-			Contradicts: MissedAppend,
-			ForbiddenBy: ReadCommitted,
-			More: `Also called aborted read. The writer was definitely aborted, yet a committed transaction saw its value.
-A transaction with an unknown outcome never counts as aborted.`,
-			Example: Example{Model: "list-append", Events: `
-1 txn - [["append","x",1]]
-1 fail
-2 txn - [["r","x",null]]
-2 ok [["r","x",[1]]]
-`},
-		},
-		{
-			Name: G1b, Title: "Intermediate read (G1b)",
-			About:       "a transaction read a value that its writer overwrote before committing",
-			Contradicts: MissedAppend,
-			ForbiddenBy: ReadCommitted,
-			More: `Also called intermediate read. The reader saw a state from the middle of another transaction, which wrote the
-key again later.`,
-			Example: Example{Model: "list-append", Events: `
-1 txn - [["append","x",1],["append","x",2]]
-1 ok
-2 txn - [["r","x",null]]
-2 ok [["r","x",[1]]]
-`},
-		},
-		{
-			Name: Internal, Title: "Internal",
-			About:       "a transaction contradicts itself",
-			Contradicts: MissedAppend,
-			ForbiddenBy: EveryLevel,
-			More: `It did not see its own write, or saw it too early, or read one key twice with different results and no write
-of its own in between. Levels weaker than snapshot isolation allow the last case.`,
-			Example: Example{Model: "rw-register", Events: `
-1 txn - [["w","x",1],["r","x",null]]
-1 ok [["w","x",1],["r","x",null]]
-`},
-		},
-		{
-			Name: NegativeBalance, Title: "Negative balance",
-			About:       "a read of a bank shows an account with a balance below zero",
-			Conclusion:  "The account was overdrawn.",
-			Contradicts: Nothing,
-			More: `Each transfer checks that there is enough money, so no account can be overdrawn. Typical cause: two transfers
-saw the same balance, and each withdrew from it. schism check --negative-balances allows it.`,
-			Example: Example{Model: "bank", Events: `
-1 read x
-1 ok {"0":14,"1":-4}
-`},
-		},
-		{
-			Name: LostUpdate, Title: "Lost update",
-			About:       "two transactions read the same version of a key, and both overwrote it",
-			Contradicts: MissedAppend,
-			ForbiddenBy: SnapshotIsolation,
-			More: `One of the updates is lost, because the other one did not take it into account. Typical cause: reads take no lock,
-and writes do not check that the version is still the one that was read.`,
-			Example: Example{Model: "list-append", Events: `
-1 txn - [["r","x",null],["append","x",1]]
-2 txn - [["r","x",null],["append","x",2]]
-1 ok [["r","x",[]],["append","x",1]]
-2 ok [["r","x",[]],["append","x",2]]
-3 txn - [["r","x",null]]
-3 ok [["r","x",[1,2]]]
-`},
-		},
-		{
-			Name: G0, Title: "Dirty write (G0)",
-			About:       "two transactions overwrote each other: their writes interleave",
-			Contradicts: MissedAppend,
-			ForbiddenBy: EveryLevel,
-			More: `A cycle of writes only: T1 writes x before T2 does, and T2 writes y before T1 does. Every isolation level
-forbids it. Typical causes: locks that are released before the transaction ends, or shards that apply the parts of two
-transactions in different orders.`,
-			Example: Example{Model: "list-append", Events: `
-1 txn - [["append","x",1],["append","y",1]]
-2 txn - [["append","x",2],["append","y",2]]
-1 ok
-2 ok
-3 txn - [["r","x",null],["r","y",null]]
-3 ok [["r","x",[1,2]],["r","y",[2,1]]]
-`},
-		},
-		{
-			Name: G1c, Title: "Circular information flow (G1c)",
-			About:       "a cycle of transactions that saw or overwrote each other's writes",
-			Contradicts: MissedAppend,
-			ForbiddenBy: ReadCommitted,
-			More: `Each transaction of the cycle must come after the one before it, which no order can satisfy. If the
-cycle also needs session order or real-time order, only the levels that promise this order forbid it.`,
-			Example: Example{Model: "list-append", Events: `
-1 txn - [["append","x",1],["r","y",null]]
-2 txn - [["append","y",1],["r","x",null]]
-1 ok [["append","x",1],["r","y",[1]]]
-2 ok [["append","y",1],["r","x",[1]]]
-`},
-		},
-		{
-			Name: MissingCause, Title: "Missing cause",
-			About:       "a transaction saw an effect, but not a write that came before it",
-			Contradicts: MissedAppend,
-			ForbiddenBy: CausalConsistency,
-			More: `Under causal consistency, a transaction sees everything that its dependencies saw. These are the earlier
-transactions of its client, and those whose writes it read. Typical cause: a client moved to a replica that had the
-answer to a question, but not the question. Stronger levels report this as G-single, or as another cycle.`,
-			Example: Example{Model: "rw-register", Isolation: "causal-consistency", Events: `
-1 txn - [["w","x",1]]
-1 ok
-2 txn - [["r","x",null],["w","y",1]]
-2 ok [["r","x",1],["w","y",1]]
-3 txn - [["r","y",null],["r","x",null]]
-3 ok [["r","y",1],["r","x",null]]
-`},
-		},
-		{
-			Name: GSingle, Title: "Read skew (G-single)",
-			About:       "a cycle in which exactly one transaction missed a write",
-			Contradicts: MissedAppend,
-			ForbiddenBy: SnapshotIsolation,
-			More: `Also called read skew: the transaction read one key from before another transaction's write, and another key
-from after it. If the cycle needs real-time order, this is a stale read: the write was acknowledged before the
-reader began.`,
-			Example: Example{Model: "rw-register", Events: `
-1 txn - [["w","x",1],["w","y",1]]
-2 txn - [["r","x",null],["r","y",null]]
-2 ok [["r","x",1],["r","y",null]]
-1 ok
-`},
-		},
-		{
-			Name: GNonadjacent, Title: "Long fork (G-nonadjacent)",
-			About:       "a cycle in which transactions missed writes, but never two in a row",
-			Contradicts: MissedAppend,
-			ForbiddenBy: SnapshotIsolation,
-			More: `Long fork is an example: of two writes, one reader sees only the first, and another reader only the second.
-Snapshot isolation and all stronger levels forbid every cycle in which missed writes never follow each other directly
-(Cerone and Gotsman).`,
-			Example: Example{Model: "rw-register", Events: `
-1 txn - [["w","x",1]]
-2 txn - [["w","y",1]]
-3 txn - [["r","x",null],["r","y",null]]
-3 ok [["r","x",1],["r","y",null]]
-4 txn - [["r","x",null],["r","y",null]]
-4 ok [["r","x",null],["r","y",1]]
-1 ok
-2 ok
-`},
-		},
-		{
-			Name: G2Item, Title: "Write skew (G2-item)",
-			About:       "a cycle in which two transactions in a row missed a write",
-			Contradicts: MissedAppend,
-			ForbiddenBy: Serializable,
-			More: `Write skew is an example: each of two transactions read what the other one was about to write, and both
-committed.`,
-			Example: Example{Model: "rw-register", Events: `
-1 txn - [["r","x",null],["w","y",1]]
-2 txn - [["r","y",null],["w","x",1]]
-1 ok [["r","x",null],["w","y",1]]
-2 ok [["r","y",null],["w","x",1]]
-`},
-		},
-		{
-			Name: G2, Title: "Write skew over a predicate (G2)",
-			About:       "a cycle in which two transactions in a row missed a row that meets their condition",
-			Contradicts: MissedAppend,
-			ForbiddenBy: Serializable,
-			More: `Each of two transactions looks for rows, finds none of the other one, and inserts a row that the other one
-should have found. Such a row is called a phantom. Repeatable read allows this, and serializable does not.`,
-			Example: Example{Model: "predicate", Events: `
-1 txn - [["r","x",null],["append","y",1]]
-2 txn - [["r","y",null],["append","x",2]]
-1 ok [["r","x",null],["append","y",1]]
-2 ok [["r","y",null],["append","x",2]]
-`},
-		},
-		{
-			Name: ReadYourWrites, Title: "Read your writes",
-			About:      "a client did not see its own acknowledged write",
-			Heading:    "A session went back",
-			Conclusion: "The client had seen more before.",
-			More: `Its write was acknowledged, but its next read returned the old value. Typical causes: the read went to a
-replica that was behind, or the write was lost. Found by the check sessions.`,
-			Example: Example{Model: "register", Check: "sessions", Events: `
-1 write x 1
-1 ok
-1 read x
-1 ok null
-`},
-		},
-		{
-			Name: MonotonicReads, Title: "Monotonic reads",
-			About:      "a client read an older value than it had read before",
-			Heading:    "A session went back",
-			Conclusion: "The client had seen more before.",
-			More: `The session of one client went back in time: its second read lacks something that its first read showed.
-Typical causes: different replicas answered, and one was behind; or a node lost state. Found by the check sessions, which
-does not compare different clients. If two readers merely contradict each other, the later one is reported.`,
-			Example: Example{Model: "register", Check: "sessions", Events: `
-1 write x 1
-1 ok
-2 read x
-2 ok 1
-2 read x
-2 ok null
-`},
-		},
-		{
-			Name: MonotonicWrites, Title: "Monotonic writes",
-			About:       "a client's later write is visible without its earlier one, or before it",
-			Heading:     "A session went back",
-			Conclusion:  "A later write is visible without it.",
-			Contradicts: MissingFirst,
-			More: `Found by the check sessions on lists, where reads show the order of writes. On registers the same bug shows
-as monotonic-reads. Typical cause: two writes of one client take different routes, and the later one arrives first.`,
-			Example: Example{Model: "append", Check: "sessions", Events: `
-1 append x 1
-1 ok
-1 append x 2
-1 ok
-2 read x
-2 ok [2]
-`},
-		},
-		{
-			Name: WritesFollowReads, Title: "Writes follow reads",
-			About:       "a write is visible, but not the value that its client had read before",
-			Heading:     "A session went back",
-			Conclusion:  "A later write is visible without it.",
-			Contradicts: MissingFirst,
-			More: `One client read a value and then wrote. Another client saw this write, but not the value, or saw them in the
-wrong order: an answer without its question. Found by the check sessions on lists, where reads show the order of writes.
-On registers the same bug shows as monotonic-reads.`,
-			Example: Example{Model: "append", Check: "sessions", Events: `
-1 append x 1
-1 ok
-2 read x
-2 ok [1]
-2 append x 2
-2 ok
-3 read x
-3 ok [2]
-`},
-		},
-		{
-			Name: NonLinearizable, Title: "Not linearizable",
-			About: "no order of the operations explains both their times and their values",
-			More: `The proof is a minimal set of operations; every possible order of them was tried. This is the general name,
-used when no more specific anomaly fits.`,
-			Example: Example{Model: "register", Events: `
-2 read x
-2 ok 1
-1 write x 1
-1 ok
-`},
-		},
-		{
-			Name: MalformedAnswer, Title: "Malformed answer",
-			About:       "an answer arrived in full, but the client cannot understand it",
-			Heading:     "An answer made no sense",
-			Conclusion:  "The answer cannot be understood.",
-			Contradicts: Nothing,
-			More: `For example it was not JSON, had a value of the wrong type, or answered a different request. Every run checks
-this, whatever checks the scenario lists. Truncated answers, timeouts and the error page of a proxy do not count.
-Typical causes: a buffer that is too small or shared by two requests, or a value that the encoder does not escape.`,
-		},
-		{
-			Name: CrashedNode, Title: "Crashed node",
-			About:       "the process of a node exited by itself",
-			Heading:     "A node crashed",
-			Conclusion:  "Nothing had ordered the node to stop.",
-			Contradicts: Nothing,
-			More: `The process of a node exited, although no fault ended it. A segmentation fault, an abort or a panic
-counts also at its first start, and while it joins. A node that runs but does not serve is no-recovery. The report has
-the end of its log, and the run directory has all of it. The verdict is unknown instead if the cause may be damaged
-files, a failing disk, a wrong clock, an outside signal, a port that is taken, or a host that is out of memory or disk
-space. A scenario allows exits with expect: {exits: [n1]}.`,
-		},
-		{
-			Name: NoRecovery, Title: "No recovery",
-			About:       "long after the last fault, the cluster or a node still does not serve or follow",
-			Heading:     "The system did not recover",
-			Conclusion:  "All faults were over.",
-			Contradicts: Nothing,
-			More: `All faults were over, and the system had twice the time of its start, of its slowest time-out and of the
-longest fault: usually two minutes. Still no node served writes, or none served reads; or one node ran, but was not
-ready, did not follow the leader, never held new writes again, or did not serve although every node did before the
-faults. Typical causes: a leader that waits forever for a transfer or a snapshot, a connection that is never opened
-again, or a deadlock. Hunts always look for it. Other runs do if their checks include recovery, or if they would else
-be unknown. A scenario allows more time with timeouts: {slowest: 5m}, and slow starts with ready: {within: 5m}.`,
-		},
-		{
-			Name: WrongMembers, Title: "Wrong members",
-			About:       "a node lists other members than the cluster has, or a change of members was undone",
-			Heading:     "A node has wrong members",
-			Conclusion:  "All faults were over.",
-			Contradicts: Nothing,
-			More: `The node had caught up, but it listed a node that was removed, lacked one that was added, or took a voter for a
-learner. It counts other majorities than the rest of the cluster, so two leaders are possible. Or the system
-acknowledged a change of the members, and later undid it. Typical causes: a snapshot, a restart, an upgrade or a new
-leader loses a change of the members.`,
-		},
-		{
-			Name: StuckFollower, Title: "Stuck follower",
-			About:   "a node follows the leader but never catches up",
-			Heading: "A node never caught up",
-			More: `For 20 s without any fault, during a run or at its end, the node answered and followed the leader, but applied
-no entry, while a majority had applied more. Typical causes: the leader waits forever for the answer to
-a lost message, the apply loop died, or a snapshot is never sent. If the node may just be slow or unreachable, the
-verdict is unknown instead.`,
-		},
-		{
-			Name: Unavailable, Title: "Unavailable",
-			About:       "no operation succeeded for too long, although clients asked a connected majority",
-			Heading:     "Unavailable for too long",
-			Conclusion:  "From here on no client was served for too long.",
-			Contradicts: Nothing,
-			More: `It counts the time in which clients sent operations to nodes that could reach a majority, and none
-succeeded. Time in which no node can reach a majority does not count. A scenario sets the limit with limits:
-unavailable. Without one, the check recovery finds it if a connected, healthy majority serves nothing under load for
-far longer than its measured failover. Hunts always run that check.`,
-		},
-		{
-			Name: Disruption, Title: "Disruption",
-			About:   "the leader changed more often than the scenario allows",
-			Heading: "A leader was disturbed",
-			More: `Checked only if the scenario sets limits: leader-changes. Typical cause: a node that was cut off comes
-back with a higher term and deposes a leader that all nodes could reach. PreVote and CheckQuorum together prevent it.`,
-		},
-		{
-			Name: TermInflation, Title: "Term inflation",
-			About:   "a node's term rose further than the scenario allows",
-			Heading: "The term rose too far",
-			More: `Checked only if the scenario sets limits: term-growth. Typical cause: a follower that hears no leader starts
-one election after the other, each in a new term, although it can never win. PreVote prevents it.`,
-		},
+func Anomalies() []AnomalyKind { return slices.Clone(anomalies()) }
+
+//go:embed anomalies.yaml
+var anomaliesYAML string
+
+// The words of anomalies.yaml for the constants. A field that is left out has the zero value.
+var (
+	contradictedWords = map[string]Contradicted{
+		"": OtherValue, "missing-value": MissingValue, "missing-first": MissingFirst, "missed-append": MissedAppend,
+		"failed-write": FailedWrite, "other-node": OtherNode, "earlier-holder": EarlierHolder, "nothing": Nothing,
 	}
-}
+	strengthWords = map[string]Strength{
+		"": NoLevel, "every-level": EveryLevel, "read-committed": ReadCommitted, "causal-consistency": CausalConsistency,
+		"snapshot-isolation": SnapshotIsolation, "serializable": Serializable,
+	}
+)
+
+// anomalies reads the table at its first use. A mistake in it is a bug that fails every test.
+var anomalies = sync.OnceValue(func() (all []AnomalyKind) {
+	var rows []struct {
+		Name, Title, About, More, Heading, Conclusion, Contradicts string
+
+		ForbiddenBy string `yaml:"forbidden-by"`
+		Example     Example
+	}
+	d := yaml.NewDecoder(strings.NewReader(anomaliesYAML))
+	d.KnownFields(true)
+	if err := d.Decode(&rows); err != nil {
+		panic(fmt.Sprintf("anomalies.yaml: %v", err))
+	}
+	for _, r := range rows {
+		contradicts, known := contradictedWords[r.Contradicts]
+		forbiddenBy, knownToo := strengthWords[r.ForbiddenBy]
+		if !known || !knownToo {
+			panic(fmt.Sprintf("anomalies.yaml: %s has an unknown word in contradicts or forbidden-by", r.Name))
+		}
+		if r.Example.Events != "" {
+			r.Example.Events = "\n" + r.Example.Events // its readers expect an empty first line
+		}
+		all = append(all, AnomalyKind{Name: r.Name, Title: r.Title, About: r.About, More: r.More, Heading: r.Heading,
+			Conclusion: r.Conclusion, Contradicts: contradicts, ForbiddenBy: forbiddenBy, Example: r.Example})
+	}
+	return all
+})

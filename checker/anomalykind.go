@@ -59,7 +59,7 @@ type Example struct {
 // AnomalyNames returns all names in alphabetical order.
 func AnomalyNames() []string {
 	var names []string
-	for _, k := range Anomalies() {
+	for _, k := range anomalies() {
 		names = append(names, k.Name)
 	}
 	slices.Sort(names)
@@ -68,7 +68,7 @@ func AnomalyNames() []string {
 
 // KindOf returns the kind of an anomaly by its name.
 func KindOf(name string) AnomalyKind {
-	all := Anomalies()
+	all := anomalies()
 	if at := slices.IndexFunc(all, func(k AnomalyKind) bool { return k.Name == name }); at >= 0 {
 		return all[at]
 	}
