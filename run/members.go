@@ -60,7 +60,8 @@ func (r *run) settleMembers(ctx context.Context, p history.Process) (history.Pro
 		return p, nil
 	}
 	pending.Next(ctx, "the changes of members to end")
-	switch err := r.journal.env.Load().Settle(ctx, r.watch, r.log.Event); {
+	err := r.journal.env.Load().Settle(ctx, r.watch, r.log.Event)
+	switch {
 	case err == nil || ctx.Err() != nil:
 	case errors.Is(err, nemesis.ErrUndone):
 		r.journal.incident(cluster.Incident{Kind: history.WrongMembers, What: strings.ReplaceAll(err.Error(), "\n", "; ")})

@@ -38,7 +38,8 @@ func (r restorer) restore(ctx context.Context, present []string) {
 	var nodes sync.WaitGroup // in parallel: a node that does not answer must not delay the others
 	for _, node := range present {
 		nodes.Go(func() {
-			switch err := r.restoreNode(healing, waiting, node); {
+			err := r.restoreNode(healing, waiting, node)
+			switch {
 			case err == nil || ctx.Err() != nil:
 			case errors.Is(err, errExitedAgain):
 				r.reportLeftOn(node, "stays down: "+err.Error())

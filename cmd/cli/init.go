@@ -239,7 +239,8 @@ func (s *starter) askPorts(ctx context.Context, image string) error {
 		return err
 	}
 	s.Ports = engine.ExposedPorts(ctx, image)
-	switch state, err := engine.Prepared(ctx, cluster.Program{Image: image}); {
+	state, err := engine.Prepared(ctx, cluster.Program{Image: image})
+	switch {
 	case err != nil:
 		s.PortsWhy = "no Docker engine answers"
 	case state == "ready":
