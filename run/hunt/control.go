@@ -23,23 +23,24 @@ func (f *Finding) controlRuns() int {
 
 // control looks for a scenario that is valid, and differs as little as possible from that of the
 // finding. This ends the examination.
-func (h *hunt) control(ctx context.Context, f *Finding, now *shrink.Candidate) error {
+func (e *examiner) control(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	runs := f.controlRuns()
 	if runs == 0 {
-		h.o.Say("%s has no control: its own scenario is valid too often", f.Name)
-		h.update(func() { f.Examined = true })
+		e.o.Say("%s has no control: its own scenario is valid too often", f.Name)
+		e.update(func() { f.Examined = true })
 		return nil
 	}
 	for c := range now.Controls() {
 		if slices.Contains(f.Rejected, attemptOf(c)) {
 			continue
 		}
-		h.locked(func() { // such runs are not valid, so they cannot make a control
-			if h.ends.anomaly = f.Anomalies[0]; f.stuck() {
-				h.ends.giveUp = 3 * h.state.Learned.usualRecovery(c.Scenario)
+		e.locked(func() { // such runs are not valid, so they cannot make a control
+			e.ends.anomaly = f.Anomalies[0]
+			if f.stuck() {
+				e.ends.giveUp = 3 * e.state.Learned.usualRecovery(c.Scenario)
 			}
 		})
-		t, err := h.repeat(ctx, f, c.Scenario, "a control "+c.What, func(t tally) int {
+		t, err := e.repeat(ctx, f, c.Scenario, "a control "+c.What, func(t tally) int {
 			if t.valid+t.vacuous < t.runs || t.vacuous > runs/2 {
 				return 0
 			}
@@ -49,21 +50,21 @@ func (h *hunt) control(ctx context.Context, f *Finding, now *shrink.Candidate) e
 			return err
 		}
 		if t.valid < runs {
-			h.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
+			e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
 			continue
 		}
-		if err := h.writeControl(f, c, t); err != nil {
+		if err := e.writeControl(f, c, t); err != nil {
 			return err
 		}
-		h.update(func() { f.Examined, f.Control, f.Rejected = true, c.What, nil })
+		e.update(func() { f.Examined, f.Control, f.Rejected = true, c.What, nil })
 		return nil
 	}
-	h.o.Say("%s has no control: without any one fault or setting, it is not valid %d times", f.Name, runs)
-	h.update(func() { f.Examined, f.Rejected = true, nil })
+	e.o.Say("%s has no control: without any one fault or setting, it is not valid %d times", f.Name, runs)
+	e.update(func() { f.Examined, f.Rejected = true, nil })
 	return nil
 }
 
-func (h *hunt) writeControl(f *Finding, c shrink.Change, t tally) error {
+func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {
 	s, err := shrink.Brief(c.Scenario)
 	if err != nil {
 		return err
@@ -76,9 +77,7 @@ func (h *hunt) writeControl(f *Finding, c shrink.Change, t tally) error {
 	if t.vacuous > 0 {
 		outcome = fmt.Sprintf("%d runs were valid, and %d vacuous", t.valid, t.vacuous)
 	}
-	h.o.Say("%s has a control: %s, %s", f.Name, c.What, outcome)
+	e.o.Say("%s has a control: %s, %s", f.Name, c.What, outcome)
 	head := comment(fmt.Sprintf("The control of %s.yaml: %s, %s.", f.Name, c.What, outcome))
-	return replace(h.controlFile(f), append([]byte(head), text...))
+	return replace(e.controlFile(f), append([]byte(head), text...))
 }
-
-func (h *hunt) controlFile(f *Finding) string { return h.path(f.Name + "-control.yaml") }

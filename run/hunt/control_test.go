@@ -34,11 +34,11 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 			return r, err
 		}
 		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}}
-		h := &hunt{space: &space{}, o: options(t, 2), play: play, state: &State{}, jobs: newJobs(2)}
-		if err := errors.Join(h.count(t.Context(), f, now), h.control(t.Context(), f, now)); err != nil {
+		h := seenIn(t, play)
+		if err := errors.Join(h.examiner.count(t.Context(), f, now), h.examiner.control(t.Context(), f, now)); err != nil {
 			t.Fatal(err)
 		}
-		if got := faultsIn(t, h.controlFile(f)); len(got) != 1 || got[0] == cause {
+		if got := faultsIn(t, h.findings().controlFile(f)); len(got) != 1 || got[0] == cause {
 			t.Errorf("the control has %v, want all faults but %s", got, cause)
 		}
 		if got := faultsIn(t, history.RunDir(h.path(f.Name)).Scenario()); !slices.Equal(got, faults(now.Scenario)) {
@@ -55,11 +55,11 @@ func TestControl_TooRare(t *testing.T) {
 	}
 	for failed, want := range map[int]string{0: "", 2: "", 3: "without faults"} {
 		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Failed: failed, Of: 30}
-		h := &hunt{space: &space{}, o: options(t, 2), play: play, state: &State{}, jobs: newJobs(2)}
-		if err := h.control(t.Context(), f, now); err != nil {
+		h := seenIn(t, play)
+		if err := h.examiner.control(t.Context(), f, now); err != nil {
 			t.Fatal(err)
 		}
-		if !f.Examined || f.Control != want || exists(h.controlFile(f)) != (want != "") {
+		if !f.Examined || f.Control != want || exists(h.findings().controlFile(f)) != (want != "") {
 			t.Errorf("after %d of 30 runs failed, the finding is %+v, want the control %q", failed, f, want)
 		}
 	}

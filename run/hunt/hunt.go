@@ -7,9 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -59,17 +57,16 @@ type hunt struct {
 	began time.Time
 	spent time.Duration // before this start
 
-	jobs    *jobs
-	ends    shortcuts     // of the repetitions that go on
-	ahead   atomic.Int64  // how much longer the hunt has searched than examined, as a time.Duration
-	lots    atomic.Uint64 // see nextLot
-	playing sync.Map      // when each run that goes on began, by its directory
+	jobs     *jobs
+	examiner examiner
+	ahead    atomic.Int64  // how much longer the hunt has searched than examined, as a time.Duration
+	lots     atomic.Uint64 // see nextLot
+	playing  sync.Map      // when each run that goes on began, by its directory
 
 	mu       sync.Mutex // guards the rest
 	state    *State
 	running  map[int]bool       // by the number of the run
 	stopped  []int              // the next run of each group that has given its job away
-	doing    string             // what the examiner does
 	drawings map[string]drawing // by the name and the place of the finding
 	noted    []string           // the kinds of notes that it has repeated
 	failures int                // runs of the search in a row without a verdict
@@ -107,7 +104,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
 		h.locked(func() { o.StopOnAnomaly = !h.state.looksPast(s) })
 	} else {
-		o.StopAt, o.GiveUp = h.ends.anomaly, h.ends.giveUp
+		o.StopAt, o.GiveUp = h.examiner.ends.anomaly, h.examiner.ends.giveUp
 	}
 	outcome, err := run.Run(ctx, s, o)
 	if err != nil {
@@ -153,7 +150,10 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 // dispatch gives each free job to the search, and starts the examiner, until the hunt is over.
 func (h *hunt) dispatch(ctx context.Context, workers *errgroup.Group) {
 	var examining atomic.Bool
-	waits := func() bool { return !examining.Load() && h.next() != nil }
+	waits := func() (yes bool) {
+		h.locked(func() { yes = !examining.Load() && h.state.next() != nil })
+		return yes
+	}
 	examine := func(on bool) {
 		examining.Store(on)
 		h.jobs.change(func() { h.jobs.examining = on })
@@ -166,7 +166,7 @@ func (h *hunt) dispatch(ctx context.Context, workers *errgroup.Group) {
 		case found:
 			examine(true)
 			workers.Go(func() error {
-				err := h.examineAll(ctx)
+				err := h.examiner.examineAll(ctx)
 				examine(err != nil) // the hunt ends with that error
 				return err
 			})
@@ -278,6 +278,14 @@ func (h *hunt) search(ctx context.Context, n int, s *scenario.Scenario, on *reus
 	return r, nil
 }
 
+// playAgain plays a scenario for the examiner.
+func (h *hunt) playAgain(ctx context.Context, s *scenario.Scenario, dir string) (*checker.Result, error) {
+	began := time.Now()
+	r, err := h.once(ctx, s, dir, nil)
+	h.ahead.Add(-int64(time.Since(began)))
+	return r, err
+}
+
 // once plays a scenario.
 func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
 	h.playing.Store(dir, time.Now())
@@ -327,8 +335,9 @@ func (h *hunt) over(first, next int) error {
 	return h.tidy()
 }
 
-func (h *hunt) path(name string) string { return filepath.Join(h.o.Dir, name) }
-func (h *hunt) runDir(n int) string     { return filepath.Join(h.o.Dir, "runs", strconv.Itoa(n)) }
+func (h *hunt) findings() findings      { return findings{h.space, h.state, &h.o} }
+func (h *hunt) path(name string) string { return h.findings().path(name) }
+func (h *hunt) runDir(n int) string     { return h.findings().runDir(n) }
 
 func (h *hunt) locked(do func()) {
 	h.mu.Lock()

@@ -215,7 +215,7 @@ func TestHunt_ShrunkTooFar(t *testing.T) {
 		}))
 		until(t, h, state, func(s State) bool { return len(s.Findings) > 0 && s.Findings[0].Examined })
 		f := state.Findings[0]
-		got, err := h.read(f)
+		got, err := h.findings().read(f)
 		if err != nil {
 			t.Fatal(err)
 		}

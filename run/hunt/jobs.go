@@ -45,7 +45,8 @@ func (j *jobs) share(u use) int {
 func (j *jobs) take(u use) (ok bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if ok = j.taken[u] < j.share(u) && j.taken[searching]+j.taken[repeating] < j.size; ok {
+	ok = j.taken[u] < j.share(u) && j.taken[searching]+j.taken[repeating] < j.size
+	if ok {
 		j.taken[u]++
 	}
 	return ok

@@ -86,16 +86,16 @@ func TestRepeat_SlowRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		system := lasting(time.Second, buggy(on("lost-write", "kill")))
 		h := seenIn(t, system, "{kill: one, for: 1s}")
-		h.jobs = newJobs(4)
+		h.jobs.size = 4
 		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
-			if dir == h.trialDir(0) {
+			if dir == h.examiner.trialDir(0) {
 				<-ctx.Done()
 				return nil, ctx.Err()
 			}
 			return system(ctx, s, dir, on)
 		}
 		f, began := h.state.Findings[0], time.Now()
-		if err := h.examine(t.Context(), f); err != nil || f.Failed != 3 || time.Since(began) != 3*time.Second {
+		if err := h.examiner.examine(t.Context(), f); err != nil || f.Failed != 3 || time.Since(began) != 3*time.Second {
 			t.Errorf("after %v: %s %v", time.Since(began), f.Often(), err)
 		}
 		if h.jobs.taken[repeating] != 0 {

@@ -70,9 +70,11 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 		}
 		l.InVain[culprit]++
 	}
-	switch l.Calm++; {
+	l.Calm++
+	switch {
 	case starved && !l.futile(s.Workload.Name):
-		if l.Calm = 0; l.Ease < mostEase && len(h.eased(1)) > 0 {
+		l.Calm = 0
+		if l.Ease < mostEase && len(h.eased(1)) > 0 {
 			l.Ease++
 			h.o.Say("the next runs have fewer clients, more keys and longer time-outs")
 		}

@@ -1,11 +1,13 @@
 package hunt
 
 import (
+	"slices"
 	"strings"
 
 	"schism/checker"
 	"schism/history"
 	"schism/internal/lazy"
+	"schism/run/hunt/internal/shrink"
 )
 
 // The files of 9345368a and earlier versions have sentences without codes. Only this file reads
@@ -45,5 +47,29 @@ func upgradeResult(r *checker.Result) {
 			way, _, _ = strings.Cut(way, ". ")
 			r.Worth[i].Code, r.Worth[i].Bypass = history.CodeBypassed, way
 		}
+	}
+}
+
+// upgrade completes a finding that came back under an earlier version of schism. Its file may lack
+// the folder of the client, and before the end, its count is that of a larger scenario.
+func (fs findings) upgrade(f *Finding) {
+	if f.Share > 0 || f.Failed == 0 {
+		return
+	}
+	now, err := fs.read(f)
+	if err == nil {
+		now, err = shrink.Brief(now.Scenario)
+	}
+	if err == nil {
+		if f.Examined {
+			f.Share = float64(f.Failed) / float64(f.Of)
+			f.Stage, f.Shows, f.Needs = controlling, slices.Clone(f.Anomalies), fs.traits(now)
+		} else {
+			f.Failed, f.Of, f.Rejected = 0, 0, nil
+		}
+		err = fs.write(f, now)
+	}
+	if err != nil {
+		fs.o.Say("! %s: %v", f.Name, err)
 	}
 }

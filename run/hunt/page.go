@@ -27,8 +27,8 @@ func (h *hunt) writePage() error {
 		Doubt: h.state.Doubt(), Advice: h.state.Advice(), Undecided: h.reports("run", h.state.Undecided),
 		Moments: h.state.Learned.Moments.rows()}
 	for i, f := range h.state.Ranked() {
-		text, _ := os.ReadFile(h.file(f)) // the hunt has said so if there is none
-		control, _ := os.ReadFile(h.controlFile(f))
+		text, _ := os.ReadFile(h.findings().file(f)) // the hunt has said so if there is none
+		control, _ := os.ReadFile(h.findings().controlFile(f))
 		row := report.HuntFinding{Anomaly: f.Anomalies[0], Message: f.Message, Others: f.Messages()[1:],
 			Often: h.state.Status(f), Text: string(text), Control: string(control), Drawing: h.draw(f, i)}
 		if dir := history.RunDir(h.path(f.Name)); exists(dir.Report()) {

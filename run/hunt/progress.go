@@ -26,8 +26,8 @@ func (h *hunt) sayProgress(ctx context.Context) {
 		slow := h.slowest()
 		h.update(func() {
 			lines := []string{"searching; " + cmp.Or(h.state.Counts(), "no run is over yet")}
-			if h.doing != "" {
-				lines = append(lines, "trying "+h.doing)
+			if h.examiner.doing != "" {
+				lines = append(lines, "trying "+h.examiner.doing)
 			}
 			if h.state.Vacuous != "" {
 				lines = append(lines, "the last vacuous one: "+h.state.Vacuous)

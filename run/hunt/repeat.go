@@ -76,13 +76,13 @@ type trial struct {
 // repeat runs a scenario as long as more returns a number above 0, and at most that many times at
 // once. It counts the runs that show the first anomaly of the finding. A run without a verdict
 // counts as one that does not.
-func (h *hunt) repeat(
+func (e *examiner) repeat(
 	ctx context.Context, f *Finding, s *scenario.Scenario, why string, more func(tally) int,
 ) (t tally, err error) {
-	h.locked(func() {
-		h.doing, t.wanted, t.lastWords = f.Name+": "+why, f.Anomalies[0], f.LastWords
-		if patience := h.state.patience(f); !f.stuck() && patience > 0 { // another bug may leave the system stuck
-			h.ends.giveUp = max(patience, 5*h.state.Learned.usualRecovery(s))
+	e.locked(func() {
+		e.doing, t.wanted, t.lastWords = f.Name+": "+why, f.Anomalies[0], f.LastWords
+		if patience := e.state.patience(f); !f.stuck() && patience > 0 { // another bug may leave the system stuck
+			e.ends.giveUp = max(patience, 5*e.state.Learned.usualRecovery(s))
 		}
 	})
 	t.latest, t.times = make(map[string]*checker.Result), make(map[string]int)
@@ -92,22 +92,22 @@ func (h *hunt) repeat(
 		enough()
 		for range begun - t.runs {
 			err = errors.Join(err, os.RemoveAll((<-over).dir))
-			h.jobs.giveBack(repeating)
+			e.jobs.giveBack(repeating)
 		}
-		h.ends = shortcuts{}
+		e.ends = shortcuts{}
 	}()
 	for more(t) > 0 && err == nil && !ended(ctx) {
-		changed := h.jobs.next()
-		if begun-t.runs < more(t) && h.jobs.take(repeating) {
-			err = h.catchUp(ctx)
-			go func(i int) { over <- h.try(needed, s, h.trialDir(i)) }(begun)
+		changed := e.jobs.next()
+		if begun-t.runs < more(t) && e.jobs.take(repeating) {
+			err = e.catchUp(ctx)
+			go func(i int) { over <- e.try(needed, s, e.trialDir(i)) }(begun)
 			begun++
 			continue
 		}
 		select {
 		case one := <-over:
-			h.jobs.giveBack(repeating)
-			err = h.note(&t, one)
+			e.jobs.giveBack(repeating)
+			err = e.note(&t, one)
 		case <-changed:
 		case <-ctx.Done():
 		}
@@ -119,52 +119,55 @@ func (h *hunt) repeat(
 }
 
 // try plays one repetition.
-func (h *hunt) try(ctx context.Context, s *scenario.Scenario, dir string) trial {
-	if h.ends.limit > 0 {
+func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir string) trial {
+	if e.ends.limit > 0 {
 		var stop func()
-		ctx, stop = context.WithTimeout(ctx, h.ends.limit)
+		ctx, stop = context.WithTimeout(ctx, e.ends.limit)
 		defer stop()
 	}
 	if ended(ctx) {
 		return trial{dir: dir}
 	}
 	began := time.Now()
-	r, err := h.once(ctx, s, dir, nil)
+	r, err := e.playAgain(ctx, s, dir)
 	if err != nil && !ended(ctx) {
-		h.o.Say("! a repetition has no verdict: %v", err)
+		e.o.Say("! a repetition has no verdict: %v", err)
 	}
-	h.ahead.Add(-int64(time.Since(began)))
 	return trial{dir, r, time.Since(began)}
 }
 
 // note counts a repetition. It keeps the directory of the last one that proves the anomaly.
-func (h *hunt) note(t *tally, one trial) error {
-	switch t.runs++; {
+func (e *examiner) note(t *tally, one trial) error {
+	t.runs++
+	switch {
 	case one.result == nil:
-	case h.ends.guess && seemsStuck(one.result):
+	case e.ends.guess && seemsStuck(one.result):
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
-	case t.add(one.result, h.state.news(one.result)):
+	case t.add(one.result, e.state.news(one.result)):
 		t.longest = max(t.longest, one.took)
-		return errors.Join(os.RemoveAll(h.foundDir()), os.Rename(one.dir, h.foundDir()))
+		return errors.Join(os.RemoveAll(e.foundDir()), os.Rename(one.dir, e.foundDir()))
 	}
 	return os.RemoveAll(one.dir)
 }
 
 // sample is repeat for a scenario that the finding may adopt, which it returns. Its runs end as
 // soon as they have the anomaly.
-func (h *hunt) sample(ctx context.Context, f *Finding, c shrink.Change, more func(tally) int) (*shrink.Candidate, tally, error) {
-	h.locked(func() {
-		if h.ends.anomaly = f.Anomalies[0]; f.stuck() {
-			h.ends.giveUp, h.ends.guess = h.state.Learned.usualRecovery(c.Scenario), true
-			shrink.Hurry(c.Scenario, h.ends.giveUp)
+func (e *examiner) sample(
+	ctx context.Context, f *Finding, c shrink.Change, more func(tally) int,
+) (*shrink.Candidate, tally, error) {
+	e.locked(func() {
+		e.ends.anomaly = f.Anomalies[0]
+		if f.stuck() {
+			e.ends.giveUp, e.ends.guess = e.state.Learned.usualRecovery(c.Scenario), true
+			shrink.Hurry(c.Scenario, e.ends.giveUp)
 		}
-		shrink.Fit(c.Scenario, h.state.Learned.Startup)
+		shrink.Fit(c.Scenario, e.state.Learned.Startup)
 	})
 	s, err := shrink.Brief(c.Scenario)
 	if err != nil {
 		return nil, tally{}, err
 	}
-	t, err := h.repeat(ctx, f, c.Scenario, c.What, more)
+	t, err := e.repeat(ctx, f, c.Scenario, c.What, more)
 	return s, t, err
 }
 
@@ -196,5 +199,5 @@ func (t *tally) add(r *checker.Result, anomalies []string) bool {
 const trials = "trials"
 
 // trialDir is the directory of one of the repetitions of a scenario.
-func (h *hunt) trialDir(i int) string { return filepath.Join(h.o.Dir, trials, strconv.Itoa(i)) }
-func (h *hunt) foundDir() string      { return filepath.Join(h.o.Dir, trials, "found") }
+func (e *examiner) trialDir(i int) string { return filepath.Join(e.o.Dir, trials, strconv.Itoa(i)) }
+func (e *examiner) foundDir() string      { return filepath.Join(e.o.Dir, trials, "found") }

@@ -12,7 +12,6 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/run"
-	"schism/run/hunt/internal/shrink"
 )
 
 // load begins a hunt, or goes on with one. That may have been killed at any instant, so the runs in
@@ -25,7 +24,9 @@ func (h *hunt) load(ctx context.Context, state *State) error {
 	}
 	h.state, h.began, h.spent, h.running = state, time.Now(), state.Spent, make(map[int]bool)
 	h.jobs = newJobs(h.o.Jobs)
-	if state.Format = format; state.Verdicts == nil {
+	h.examiner = examiner{findings: h.findings(), host: h, jobs: h.jobs}
+	state.Format = format
+	if state.Verdicts == nil {
 		state.Verdicts = make(map[string]int)
 	}
 	if err := h.clear(); err != nil {
@@ -36,16 +37,16 @@ func (h *hunt) load(ctx context.Context, state *State) error {
 		return err
 	}
 	for _, f := range state.Findings {
-		h.upgrade(f)
+		h.findings().upgrade(f)
 	}
 	for _, n := range runs {
 		state.Runs = max(state.Runs, lastOfGroup(n))
 		h.recover(ctx, n)
 	}
 	for _, f := range state.Findings {
-		if !exists(h.file(f)) {
+		if !exists(h.findings().file(f)) {
 			f.Examined = f.Examined && f.Of > 0 // a full disk may have prevented that
-			h.writeFirst(f)
+			h.findings().writeFirst(f)
 		}
 	}
 	h.update(func() {})
@@ -64,30 +65,6 @@ func (h *hunt) clear() error {
 		}
 	}
 	return err
-}
-
-// upgrade completes a finding that came back under an earlier version of schism. Its file may lack
-// the folder of the client, and before the end, its count is that of a larger scenario.
-func (h *hunt) upgrade(f *Finding) {
-	if f.Share > 0 || f.Failed == 0 {
-		return
-	}
-	now, err := h.read(f)
-	if err == nil {
-		now, err = shrink.Brief(now.Scenario)
-	}
-	if err == nil {
-		if f.Examined {
-			f.Share = float64(f.Failed) / float64(f.Of)
-			f.Stage, f.Shows, f.Needs = controlling, slices.Clone(f.Anomalies), h.traits(now)
-		} else {
-			f.Failed, f.Of, f.Rejected = 0, 0, nil
-		}
-		err = h.write(f, now)
-	}
-	if err != nil {
-		h.o.Say("! %s: %v", f.Name, err)
-	}
 }
 
 // recover records a run that has found something, if the state lacks it. If the run has no result

@@ -25,7 +25,8 @@ func attemptOf(c shrink.Change) Attempt { return Attempt{c.What, c.Nth, c.Steps}
 
 // includes reports whether an attempt makes all changes of another one.
 func (a Attempt) includes(other Attempt) bool {
-	return a == other || a.Nth == other.Nth && strings.HasPrefix(a.What, shrink.AtOnce) && causes.Subset(other.parts(), a.parts())
+	return a == other || a.Nth == other.Nth && strings.HasPrefix(a.What, shrink.AtOnce) &&
+		causes.Subset(other.parts(), a.parts())
 }
 
 func (a Attempt) parts() []string {
@@ -46,34 +47,35 @@ func (f *Finding) narrow(made Attempt) {
 	f.Rejected = union(nil, f.Rejected)
 }
 
-// shrinkOnce tries one change that makes the faults or the settings of a finding smaller. If none is
-// left, the hunt knows which of them the finding needs.
+// shrinkOnce tries one change that makes the faults or the settings of a finding smaller. If none
+// is left, the hunt knows which of them the finding needs.
 //
 // Settings of the user stay. Without `fsync: always`, a system loses writes for another reason.
-func (h *hunt) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candidate) error {
-	changes := now.SmallerSettings(h.free)
+func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candidate) error {
+	changes := now.SmallerSettings(e.free)
 	if f.Stage == shrinkingFaults {
-		changes = now.FewerFaults(h.free)
+		changes = now.FewerFaults(e.free)
 	}
 	for c := range changes {
 		if !slices.ContainsFunc(f.Rejected, attemptOf(c).includes) {
-			return h.attempt(ctx, f, c)
+			return e.attempt(ctx, f, c)
 		}
 	}
 	if f.Stage == shrinkingFaults && !f.Rechecked {
-		return h.recheck(ctx, f, now)
+		return e.recheck(ctx, f, now)
 	}
-	h.update(func() {
-		has := causes.Essential(h.traits(now))
-		if i := h.state.causes().Same(slices.Index(h.state.Findings, f), has); i >= 0 {
-			h.merge(f, h.state.Findings[i])
+	e.update(func() {
+		has := causes.Essential(e.traits(now))
+		if i := e.state.causes().Same(slices.Index(e.state.Findings, f), has); i >= 0 {
+			e.merge(f, e.state.Findings[i])
 			return
 		}
-		if f.Needs = has; f.Stage == shrinkingFaults {
+		f.Needs = has
+		if f.Stage == shrinkingFaults {
 			f.Needs = causes.WithoutOptions(has)
 		}
 		f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
-		h.absorb(f)
+		e.absorb(f)
 	})
 	return nil
 }
@@ -96,33 +98,34 @@ func (s *State) took(f *Finding) time.Duration {
 }
 
 // attempt adopts a change if the anomaly still comes back about as often.
-func (h *hunt) attempt(ctx context.Context, f *Finding, c shrink.Change) error {
-	next, t, err := h.asOften(ctx, f, c, 0)
+func (e *examiner) attempt(ctx context.Context, f *Finding, c shrink.Change) error {
+	next, t, err := e.asOften(ctx, f, c, 0)
 	if err != nil {
 		return err
 	}
 	if next == nil {
-		h.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
+		e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
 		return nil
 	}
-	h.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
-	return h.adopt(f, next, t, func() { f.narrow(attemptOf(c)) })
+	e.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
+	return e.adopt(f, next, t, func() { f.narrow(attemptOf(c)) })
 }
 
 // recheck is the control of the rejected changes: the scenario without a change must still show the
 // anomaly often. It may have come so far by luck, or because the machine was busy. It would then
 // seem to need all that it has, and claim the runs of other causes. So it starts again.
-func (h *hunt) recheck(ctx context.Context, f *Finding, now *shrink.Candidate) error {
+func (e *examiner) recheck(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	spare := tries(f.Share) / 2 // a miss or two must not cost all the work
-	same, _, err := h.asOften(ctx, f, shrink.Change{Scenario: now.Scenario, What: "whether it still comes back"}, spare)
+	same, _, err := e.asOften(ctx, f, shrink.Change{Scenario: now.Scenario, What: "whether it still comes back"}, spare)
 	if err != nil {
 		return err
 	}
-	h.update(func() {
-		if f.Rechecked = true; same == nil {
-			h.o.Say("%s is rarer than it seemed; the hunt looks for a better scenario", f.Name)
+	e.update(func() {
+		f.Rechecked = true
+		if same == nil {
+			e.o.Say("%s is rarer than it seemed; the hunt looks for a better scenario", f.Name)
 			f.Share, f.Failed, f.Of, f.Rejected = 0, 0, 0, nil
-			h.writeFirst(f)
+			e.writeFirst(f)
 		}
 	})
 	return nil
@@ -131,21 +134,17 @@ func (h *hunt) recheck(ctx context.Context, f *Finding, now *shrink.Candidate) e
 // asOften returns the scenario after a change, or nil unless it shows the anomaly about as often as
 // the first one, with some spare runs. A single run is not enough: the anomaly would become rarer
 // with each lucky step.
-func (h *hunt) asOften(ctx context.Context, f *Finding, c shrink.Change, spare int) (*shrink.Candidate, tally, error) {
+func (e *examiner) asOften(
+	ctx context.Context, f *Finding, c shrink.Change, spare int,
+) (*shrink.Candidate, tally, error) {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
-	h.locked(func() { h.ends.limit = h.state.patience(f) })
-	next, t, err := h.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times+spare) })
+	e.locked(func() { e.ends.limit = e.state.patience(f) })
+	next, t, err := e.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times+spare) })
 	if t.found < enough {
 		next = nil
 	}
 	return next, t, err
-}
-
-// free reports whether a setting comes from the hunt, and not from the user.
-func (h *hunt) free(path string) bool {
-	given, err := h.given()
-	return h.chooses(path) || err == nil && !dimension{path: path}.decidedBy(given)
 }
 
 // fewestNodes is the size of the smallest cluster that survives the loss of a node.

@@ -11,9 +11,10 @@ import (
 )
 
 func TestNarrow(t *testing.T) {
-	f := &Finding{Rejected: []Attempt{{What: shrink.AtOnce + "a; b; c"}, {What: shrink.AtOnce + "a; d"}}}
+	const atOnce = shrink.AtOnce
+	f := &Finding{Rejected: []Attempt{{What: atOnce + "a; b; c"}, {What: atOnce + "a; d"}}}
 	f.narrow(Attempt{What: "a"})
-	for what, want := range map[string]bool{shrink.AtOnce + "b; c": true, "b": false, "d": true, shrink.AtOnce + "d; e": true} {
+	for what, want := range map[string]bool{atOnce + "b; c": true, "b": false, "d": true, atOnce + "d; e": true} {
 		if slices.ContainsFunc(f.Rejected, Attempt{What: what}.includes) != want {
 			t.Errorf("%q is known to fail: %t", what, !want)
 		}
@@ -29,11 +30,31 @@ func TestWrite_Crash(t *testing.T) {
 	} {
 		f := &Finding{Name: "crashed-node-1", Anomalies: []string{checker.CrashedNode}, Runs: []int{1}, Failed: 7, Of: 10,
 			LastWords: []string{words}}
-		if err := h.write(f, new(shrink.Candidate)); err != nil {
+		if err := h.findings().write(f, new(shrink.Candidate)); err != nil {
 			t.Fatal(err)
 		}
-		if text, err := os.ReadFile(h.file(f)); err != nil || !strings.HasSuffix(string(text), want) {
+		if text, err := os.ReadFile(h.findings().file(f)); err != nil || !strings.HasSuffix(string(text), want) {
 			t.Errorf("the file is %q, want the end %q; error: %v", text, want, err)
 		}
+	}
+}
+
+// Steps keep their names as long as the faults shrink. The user gets only those that are used.
+func TestWrite_Names(t *testing.T) {
+	h := seenIn(t, buggy(on("lost-write", "kill", "power-loss")),
+		"{pause: n2, name: a-1, meanwhile: [{power-loss: n1, name: b-1, for: 1s}]}")
+	f := h.state.Findings[0]
+	for !f.Examined {
+		early := f.Stage == shrinkingFaults
+		if err := h.examiner.examine(t.Context(), f); err != nil {
+			t.Fatal(err)
+		}
+		text, err := os.ReadFile(h.findings().file(f))
+		if named := strings.Contains(string(text), "name: b-1"); err != nil || early && !named || f.Examined && named {
+			t.Fatalf("in stage %d, the file is\n%s\nerror: %v", f.Stage, text, err)
+		}
+	}
+	if got := faultsIn(t, h.findings().file(f)); !slices.Equal(got, []string{"kill"}) {
+		t.Errorf("the scenario has %v, want one kill", got)
 	}
 }

@@ -21,7 +21,7 @@ func stuckAfter(t *testing.T, forever, long string) (h *hunt, whole *int) {
 		r, err := system(ctx, s, dir, nil)
 		time.Sleep(time.Second)
 		switch stuck := len(r.Anomalies) > 0; {
-		case h != nil && h.ends.giveUp > 0 && (stuck || causes.Subset([]string{long}, faults(s))):
+		case h != nil && h.examiner.ends.giveUp > 0 && (stuck || causes.Subset([]string{long}, faults(s))):
 			return &checker.Result{IncidentKinds: []string{history.NoService}}, err
 		case stuck:
 			*whole++
@@ -42,10 +42,10 @@ func TestStuck_ShrinksQuickly(t *testing.T) {
 				t.Errorf("%d runs have proved it, but: %s", *whole, f.Often())
 			}
 		}
-		if err := h.examineAll(t.Context()); err != nil {
+		if err := h.examiner.examineAll(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		now, err := h.read(f)
+		now, err := h.findings().read(f)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -61,13 +61,14 @@ func TestStuck_OnlySlow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, _ := stuckAfter(t, "pause", "kill")
 		f := h.state.Findings[0]
-		if err := replace(h.file(f), []byte("name: a\nnemesis: [{at: 1s, sequence: [{kill: n1, for: 1s}]}]")); err != nil {
+		const onlyKill = "name: a\nnemesis: [{at: 1s, sequence: [{kill: n1, for: 1s}]}]"
+		if err := replace(h.findings().file(f), []byte(onlyKill)); err != nil {
 			t.Fatal(err)
 		}
-		if err := h.examineAll(t.Context()); err != nil {
+		if err := h.examiner.examineAll(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if got := faultsIn(t, h.file(f)); !f.Unshrunk || f.Failed != stuckCheck || got[0] != "pause" {
+		if got := faultsIn(t, h.findings().file(f)); !f.Unshrunk || f.Failed != stuckCheck || got[0] != "pause" {
 			t.Errorf("the scenario has %v: %s", got, f.Often())
 		}
 	})
@@ -79,12 +80,12 @@ func TestStuck_OtherFinding(t *testing.T) {
 	h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}")
 	h.state.Seen[1].Took = 10 * time.Second
 	h.play = func(context.Context, *scenario.Scenario, string, *reuse) (*checker.Result, error) {
-		if h.ends.giveUp < 20*time.Second || h.ends.giveUp > 30*time.Second {
-			t.Errorf("a repetition gives up after %v", h.ends.giveUp)
+		if h.examiner.ends.giveUp < 20*time.Second || h.examiner.ends.giveUp > 30*time.Second {
+			t.Errorf("a repetition gives up after %v", h.examiner.ends.giveUp)
 		}
 		return &checker.Result{IncidentKinds: []string{history.NoService}}, nil
 	}
-	if err := h.examineAll(t.Context()); err != nil || h.state.Findings[0].Share > 0 {
+	if err := h.examiner.examineAll(t.Context()); err != nil || h.state.Findings[0].Share > 0 {
 		t.Errorf("%s %v", h.state.Findings[0].Often(), err)
 	}
 }

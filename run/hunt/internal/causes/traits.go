@@ -8,8 +8,8 @@ import (
 	"schism/scenario"
 )
 
-// A trait is something that a cause may need of a run: the effect of a fault, such as "kill", or the
-// path of a setting that has an unusual value, such as "workload.retry".
+// A trait is something that a cause may need of a run: the effect of a fault, such as "kill", or
+// the path of a setting that has an unusual value, such as "workload.retry".
 
 // Faults returns the kind of each fault of a scenario.
 func Faults(s *scenario.Scenario) (kinds []string) {

@@ -136,7 +136,7 @@ func TestDropIdleSteps(t *testing.T) {
 	}
 }
 
-// Names say which recipe wrote a fault. They survive each change, but make no difference between two.
+// Names say which recipe wrote a fault. They survive each change, but do not set two apart.
 func TestFewerFaults_Names(t *testing.T) {
 	now := ofSteps(t, "{power-loss: n1, name: a-1, for: 1s}, {power-loss: n1, name: a-11, for: 1s}")
 	var got []string

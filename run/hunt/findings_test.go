@@ -94,7 +94,7 @@ func TestAbsorb_MoreNeeds(t *testing.T) {
 	first.Share, first.Stage, first.Needs = 1, shrinkingSettings, []string{"partition", "kill"}
 	second := &Finding{Anomalies: first.Anomalies, Shows: first.Anomalies, Stage: first.Stage, Needs: []string{"kill"}}
 	h.state.Findings = append(h.state.Findings, second)
-	if h.absorb(second); len(h.state.Findings) != 1 || !slices.Equal(second.Runs, []int{1}) {
+	if h.findings().absorb(second); len(h.state.Findings) != 1 || !slices.Equal(second.Runs, []int{1}) {
 		t.Errorf("the findings are %v", described(h.state))
 	}
 }
@@ -130,7 +130,8 @@ func TestSuspects(t *testing.T) {
 		return &Finding{Name: name, Stage: counting, Needs: needs, Runs: []int{1}}
 	}
 	power := causes.Effects("power-loss")
-	s := &State{Seen: map[int]*sighting{1: {Has: append(causes.Effects("torn-power-loss"), "load")}}, Findings: []*Finding{
+	torn := &sighting{Has: causes.Effects("torn-power-loss", "load")}
+	s := &State{Seen: map[int]*sighting{1: torn}, Findings: []*Finding{
 		known("always"), known("kill", "kill"), known("power", power...), known("also-always"),
 		known("snapshots", append(causes.Effects("power-loss"), "cluster.options.snapshot-entries")...),
 		known("retry", "kill", "workload.retry"), {Name: "open", Runs: []int{1}},
@@ -193,7 +194,7 @@ func TestHunt_DoesNotComeBack(t *testing.T) {
 		until(t, h, state, func(s State) bool {
 			return len(s.Findings) > 0 && strings.HasPrefix(s.Findings[0].Often(), "Seen in runs")
 		})
-		if len(state.Findings) != 1 || !exists(h.file(state.Findings[0])) {
+		if len(state.Findings) != 1 || !exists(h.findings().file(state.Findings[0])) {
 			t.Errorf("the findings are %v, want one with a scenario", described(state))
 		}
 	})
@@ -248,7 +249,7 @@ func checkResumed(t *testing.T, h *hunt) {
 		} else if r.Verdict == checker.Invalid {
 			invalid++
 			if !slices.ContainsFunc(state.Findings, func(f *Finding) bool {
-				return slices.Contains(f.Runs, n) && exists(h.file(f))
+				return slices.Contains(f.Runs, n) && exists(h.findings().file(f))
 			}) {
 				t.Errorf("run %d is in none of the findings %v", n, described(state))
 			}
@@ -258,66 +259,4 @@ func checkResumed(t *testing.T, h *hunt) {
 		t.Errorf("%d runs are invalid, and the hunt counts %s; old repetitions: %v", invalid, state.Counts(),
 			exists(h.path(trials)))
 	}
-}
-
-func TestNext(t *testing.T) {
-	begun := func(stage int, took time.Duration, share float64, spent time.Duration) *Finding {
-		return &Finding{Runs: []int{1}, Stage: stage, Took: took * time.Second, Share: share, Spent: spent}
-	}
-	quick, slow := &Finding{Runs: []int{1}}, &Finding{Runs: []int{2}}
-	for name, c := range map[string]struct{ first, second *Finding }{
-		"a short run":              {quick, slow},
-		"one that is nearly done":  {begun(counting, 10, 1, time.Minute), begun(shrinkingFaults, 5, 1, 0)},
-		"not a slow one for long":  {quick, begun(shrinkingSettings, 30, 1, time.Minute)},
-		"one that comes back":      {begun(counting, 5, 1, 0), begun(counting, 4, 0.3, 0)},
-		"quick runs":               {begun(counting, 5, 0.5, 0), begun(counting, 20, 1, 0)},
-		"another one after a turn": {slow, begun(counting, 1, 1, turn)},
-		"one that is open":         {slow, &Finding{Examined: true}},
-	} {
-		h := &hunt{state: &State{Findings: []*Finding{c.second, c.first},
-			Seen: map[int]*sighting{1: {Took: time.Second}, 2: {Took: time.Minute}}}}
-		if h.next() != c.first {
-			t.Errorf("the hunt does not take %s", name)
-		}
-	}
-}
-
-// What a known cause may explain waits, unless it is much quicker to examine.
-func TestNext_NewCauses(t *testing.T) {
-	open := func(anomaly string, run int) *Finding {
-		return &Finding{Name: anomaly, Anomalies: []string{anomaly}, Runs: []int{run}}
-	}
-	known := &Finding{Stage: controlling, Examined: true, Needs: []string{"kill"}, Shows: []string{"stale-read"}}
-	h := &hunt{state: &State{
-		Findings: []*Finding{known, open("G-single", 1), open("lost-write", 2), open("dirty-read", 3),
-			open("resurrected", 4)},
-		Seen: map[int]*sighting{
-			1: {Took: time.Second}, 2: {Took: time.Second, Has: known.Needs}, 3: {Took: 2 * time.Second},
-			4: {Took: time.Second / 10},
-		},
-	}}
-	for _, want := range []string{"resurrected", "dirty-read", "lost-write", "G-single"} {
-		f := h.next()
-		if f.Examined = true; f.Name != want {
-			t.Errorf("the hunt takes %s, want %s", f.Name, want)
-		}
-	}
-}
-
-// A smaller scenario that hangs is rejected soon, and does not end the hunt.
-func TestAttempt_Hangs(t *testing.T) {
-	in := fixed(t)
-	synctest.Test(t, func(t *testing.T) {
-		h := &hunt{space: in, o: options(t, 1)}
-		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, cluster *reuse) (*checker.Result, error) {
-			if len(s.Nemesis) == 0 {
-				<-ctx.Done()
-				return nil, ctx.Err()
-			}
-			return lasting(5*time.Second, buggy(on("lost-write", "kill")))(ctx, s, dir, cluster)
-		}
-		until(t, h, &State{For: 10 * time.Minute, Seed: 1}, func(s State) bool {
-			return len(s.Findings) > 0 && s.Findings[0].Stage > shrinkingFaults
-		})
-	})
 }

@@ -45,14 +45,14 @@ func TestComeBack_Race(t *testing.T) {
 		}
 		return ""
 	}), "{pause: one, meanwhile: [{kill: n1, for: 1s}]}")
-	if err := h.examineAll(t.Context()); err != nil {
+	if err := h.examiner.examineAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	f := h.state.Findings[0]
 	if f.Failed != lastCheck || f.Control != "without faults" || !slices.Equal(f.Needs, []string{"kill"}) {
 		t.Errorf("the finding is %+v", f)
 	}
-	if got := faultsIn(t, h.file(f)); !slices.Equal(got, slices.Repeat([]string{"kill"}, 10)) {
+	if got := faultsIn(t, h.findings().file(f)); !slices.Equal(got, slices.Repeat([]string{"kill"}, 10)) {
 		t.Errorf("its scenario has %v, want ten kills", got)
 	}
 }
@@ -69,7 +69,7 @@ func TestComeBack_LastEpisode(t *testing.T) {
 		return ""
 	}), "{pause: one, for: 1m}, {kill: n1, for: 1s}")
 	f := h.state.Findings[0]
-	if err := h.examine(t.Context(), f); err != nil || f.Share != 1 || pauses.Load() != 1 {
+	if err := h.examiner.examine(t.Context(), f); err != nil || f.Share != 1 || pauses.Load() != 1 {
 		t.Errorf("after %d pauses, it comes back in a share of %v; error: %v", pauses.Load(), f.Share, err)
 	}
 }
@@ -92,12 +92,12 @@ func TestComeBack_ShorterRun(t *testing.T) {
 		time.AfterFunc(time.Minute, func() {
 			h.update(func() {
 				h.state.saw(2, short)
-				h.assign(2)
+				h.findings().assign(2)
 			})
 			h.jobs.change(func() {}) // the job of that run is free
 		})
 		began := time.Now()
-		if err := h.examineAll(t.Context()); err != nil || f.Control == "" || time.Since(began) != time.Minute {
+		if err := h.examiner.examineAll(t.Context()); err != nil || f.Control == "" || time.Since(began) != time.Minute {
 			t.Errorf("after %v, the finding is %+v; error: %v", time.Since(began), f, err)
 		}
 	})
@@ -118,11 +118,12 @@ func TestComeBack_Luck(t *testing.T) {
 		runs.Add(1)
 		return system(ctx, s, dir, on)
 	}, "{pause: one, meanwhile: [{kill: n1, for: 1s}]}")
-	if err := h.examineAll(t.Context()); err != nil {
+	if err := h.examiner.examineAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	f := h.state.Findings[0]
-	if got := faultsIn(t, h.file(f)); slices.Contains(got, "pause") || f.Failed != lastCheck || f.Control == "" {
+	got := faultsIn(t, h.findings().file(f))
+	if slices.Contains(got, "pause") || f.Failed != lastCheck || f.Control == "" {
 		t.Errorf("the finding has the faults %v, and is %+v", got, f)
 	}
 }
@@ -138,7 +139,7 @@ func TestComeBack_BusyMachine(t *testing.T) {
 		}
 		return r, err
 	}, "{kill: n1, for: 1s}")
-	if err := h.examineAll(t.Context()); err != nil {
+	if err := h.examiner.examineAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if f := h.state.Findings[0]; !slices.Equal(f.Needs, []string{"kill"}) || f.Control != "without faults" {
@@ -149,9 +150,9 @@ func TestComeBack_BusyMachine(t *testing.T) {
 func TestSimplify(t *testing.T) {
 	const kill = "{kill: one, for: 1s}"
 	h := seenIn(t, buggy(on("lost-write", "kill")), "{pause: one, for: 1s}, "+kill, kill)
-	h.reassign()
+	h.findings().reassign()
 	f := h.state.Findings[0]
-	if got := faultsIn(t, h.file(f)); len(got) != 1 || !slices.Equal(f.Runs, []int{2, 1}) {
+	if got := faultsIn(t, h.findings().file(f)); len(got) != 1 || !slices.Equal(f.Runs, []int{2, 1}) {
 		t.Errorf("the finding has the faults %v and the runs %v, want those of run 2 first", got, f.Runs)
 	}
 	if has := h.state.Seen[2].Has; !slices.Equal(has, []string{"kill"}) {

@@ -14,13 +14,14 @@ import (
 // last episode, whose runs are short, and the whole scenario. It also tries both in several rounds:
 // a race needs many attempts, and a round costs less than a new cluster. Rounds of the last episode
 // come before the whole scenario if that episode has shown the anomaly, or if they are shorter.
-func (h *hunt) comeBack(ctx context.Context, f *Finding, now *shrink.Candidate) error {
-	candidates := append(slices.Collect(now.LastEpisode()), shrink.Change{Scenario: now.Scenario, What: "whether it comes back"})
+func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candidate) error {
+	whole := shrink.Change{Scenario: now.Scenario, What: "whether it comes back"}
+	candidates := append(slices.Collect(now.LastEpisode()), whole)
 	var best *shrink.Candidate
 	var most tally
 	for i := 0; i < len(candidates); i++ {
-		s, t, err := h.sample(ctx, f, candidates[i], func(t tally) int {
-			if h.outdone(f) {
+		s, t, err := e.sample(ctx, f, candidates[i], func(t tally) int {
+			if e.outdone(f) {
 				return 0
 			}
 			return mostly(t)
@@ -28,8 +29,8 @@ func (h *hunt) comeBack(ctx context.Context, f *Finding, now *shrink.Candidate) 
 		if err != nil {
 			return err
 		} else if t.found >= confirm {
-			return h.cameBack(f, s, t)
-		} else if h.outdone(f) { // the finding starts again from that run
+			return e.cameBack(f, s, t)
+		} else if e.outdone(f) { // the finding starts again from that run
 			return nil
 		} else if t.found >= most.found { // a later one has more chances
 			best, most = s, t
@@ -43,35 +44,37 @@ func (h *hunt) comeBack(ctx context.Context, f *Finding, now *shrink.Candidate) 
 		}
 	}
 	untried := false
-	h.locked(func() { untried = slices.ContainsFunc(f.Runs[1:], func(n int) bool { return !h.fixed(n) }) })
+	fresh := func(n int) bool { return e.state.Seen[n] == nil || !e.state.Seen[n].Fixed }
+	e.locked(func() { untried = slices.ContainsFunc(f.Runs[1:], fresh) })
 	if most.found == 0 && untried { // another run of the finding has better chances
-		return h.cameBack(f, best, most)
+		return e.cameBack(f, best, most)
 	}
-	s, t, err := h.sample(ctx, f, shrink.Change{Scenario: best.Scenario, What: "how rare it is"}, func(t tally) int {
+	s, t, err := e.sample(ctx, f, shrink.Change{Scenario: best.Scenario, What: "how rare it is"}, func(t tally) int {
 		return min(confirm-t.found, lastCheck-t.runs)
 	})
 	if err != nil {
 		return err
 	}
-	return h.cameBack(f, s, t)
+	return e.cameBack(f, s, t)
 }
 
 // outdone reports whether the search has now shown a finding in a simpler and much shorter run.
-func (h *hunt) outdone(f *Finding) bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	first, best := f.Runs[0], h.simplest(f)
-	return best != first && 2*h.state.Seen[best].Took < h.state.Seen[first].Took
+func (e *examiner) outdone(f *Finding) (yes bool) {
+	e.locked(func() {
+		first, best := f.Runs[0], e.simplest(f)
+		yes = best != first && 2*e.state.Seen[best].Took < e.state.Seen[first].Took
+	})
+	return yes
 }
 
 // mostly asks for runs until it is clear whether most of them find the anomaly.
 func mostly(t tally) int { return t.missing(confirm, confirm+1) }
 
-func (h *hunt) cameBack(f *Finding, s *shrink.Candidate, t tally) error {
+func (e *examiner) cameBack(f *Finding, s *shrink.Candidate, t tally) error {
 	if t.found == 0 {
-		h.o.Say("%s does not come back: %d more runs of its scenario did not find it", f.Name, t.runs)
+		e.o.Say("%s does not come back: %d more runs of its scenario did not find it", f.Name, t.runs)
 	} else {
-		h.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
+		e.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
 	}
-	return h.adopt(f, s, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
+	return e.adopt(f, s, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
 }

@@ -1,0 +1,48 @@
+package hunt
+
+import (
+	"context"
+
+	"schism/run/hunt/internal/shrink"
+)
+
+// count measures the smallest scenario anew. The runs that made it the smallest one were lucky. If
+// they were only lucky, the finding returns to its first scenario. If the anomaly has become
+// rare, the scenario gets more rounds, and is counted again.
+func (e *examiner) count(ctx context.Context, f *Finding, now *shrink.Candidate) error {
+	runs := lastCheck
+	if f.stuck() {
+		runs = stuckCheck
+	}
+	t, err := e.repeat(ctx, f, now.Scenario, "how often its smallest scenario fails", func(t tally) int {
+		if t.found == 0 && t.runs >= runs { // it is rare, but it has come back before
+			return 3*runs - t.runs
+		}
+		return runs - t.runs
+	})
+	if err != nil {
+		return err
+	}
+	if t.found == 0 && !f.Unshrunk {
+		e.o.Say("%s has shrunk too far: none of %d runs finds it; it gets its first scenario back", f.Name, t.runs)
+		e.update(func() {
+			f.Unshrunk, f.Failed, f.Of = true, 0, 0
+			e.writeFirst(f)
+		})
+		return nil
+	}
+	e.o.Say("%s: %d of %d runs of %s find it", f.Name, t.found, t.runs, e.file(f))
+	err = e.adopt(f, now, t, func() { f.Stage = controlling })
+	if err != nil || 2*t.found > t.runs || f.stuck() { // its second count would take minutes
+		return err
+	}
+	for c := range now.InRounds(t.shortest) {
+		longer, t, err := e.sample(ctx, f, c, mostly)
+		if err != nil || t.found < confirm {
+			return err
+		}
+		e.o.Say("%s comes back more often with %s", f.Name, c.What)
+		return e.adopt(f, longer, t, func() { f.Stage = counting })
+	}
+	return nil
+}

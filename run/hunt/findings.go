@@ -1,0 +1,192 @@
+package hunt
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"schism/checker"
+)
+
+// findings keeps the findings of a hunt: which runs belong to each one, and the file with its
+// scenario. Whoever changes them holds the lock of the hunt.
+type findings struct {
+	*space
+	state *State
+	o     *Options
+}
+
+func (fs findings) path(name string) string { return filepath.Join(fs.o.Dir, name) }
+func (fs findings) runDir(n int) string     { return filepath.Join(fs.o.Dir, "runs", strconv.Itoa(n)) }
+
+// assign adds a run to the findings that explain its anomalies. The worst anomaly that none
+// explains makes a new finding.
+func (fs findings) assign(n int) {
+	seen := fs.state.Seen[n]
+	for _, name := range seen.Anomalies {
+		switch f := fs.state.cause(name, seen); {
+		case f == nil:
+			f = &Finding{Name: fs.freeName(name), Anomalies: []string{name}, After: seen.After}
+			fs.state.Findings = append(fs.state.Findings, f)
+			fs.startFrom(f, n)
+			fs.o.Say("run %d: %s", n, strings.Join(f.Messages(), "\n  "))
+			return
+		case f.Examined && f.Share == 0: // the scenario of this run may bring it back
+			fs.startFrom(f, n)
+			return
+		default:
+			f.Runs = union(f.Runs, []int{n})
+			f.add(name, seen.Messages[name], seen.LastWords)
+		}
+	}
+}
+
+// startFrom gives a finding the scenario and the anomalies of a run.
+func (fs findings) startFrom(f *Finding, n int) {
+	seen := fs.state.Seen[n]
+	seen.Fixed = true
+	f.Runs, f.Earlier, f.Examined, f.Of = union([]int{n}, f.Runs), seen.Earlier, false, 0
+	f.describe(f.Anomalies[0], seen.Messages[f.Anomalies[0]], seen.LastWords)
+	for _, name := range seen.Anomalies {
+		f.add(name, seen.Messages[name], seen.LastWords)
+	}
+	fs.writeFirst(f)
+}
+
+// add adds an anomaly to the finding, unless it has that.
+func (f *Finding) add(anomaly, message string, lastWords []string) {
+	if !slices.Contains(f.Anomalies, anomaly) {
+		f.Anomalies = append(f.Anomalies, anomaly)
+		f.describe(anomaly, message, lastWords)
+	}
+}
+
+// describe sets the message of one of its anomalies. lastWords are those of the same run.
+func (f *Finding) describe(anomaly, message string, lastWords []string) {
+	if anomaly == checker.CrashedNode {
+		f.LastWords = lastWords
+	}
+	if anomaly == f.Anomalies[0] {
+		f.Message = message
+		return
+	}
+	if f.Others == nil {
+		f.Others = make(map[string]string)
+	}
+	f.Others[anomaly] = message
+}
+
+// message returns the message of one of its anomalies, or "".
+func (f *Finding) message(anomaly string) string {
+	if anomaly == f.Anomalies[0] {
+		return f.Message
+	}
+	return f.Others[anomaly]
+}
+
+// freeName returns a name for a finding: that of its anomaly, with a number.
+func (fs findings) freeName(anomaly string) string {
+	for i := 1; ; i++ {
+		name := fmt.Sprintf("%s-%d", anomaly, i)
+		if !slices.ContainsFunc(fs.state.Findings, func(f *Finding) bool { return f.Name == name }) {
+			return name
+		}
+	}
+}
+
+// reassign assigns the runs again, after the hunt has learned something about a finding.
+func (fs findings) reassign() {
+	s := fs.state
+	for _, f := range slices.Clone(s.Findings) {
+		seen := s.Seen[f.Runs[0]]
+		if f.Share > 0 || seen == nil {
+			continue
+		}
+		if known := s.cause(f.Anomalies[0], seen); known != nil && known.Stage > shrinkingFaults {
+			seen.Fixed = false // its other anomalies may have other causes
+			fs.forget(f, known)
+		}
+	}
+	for _, f := range s.Findings {
+		first := f.Runs[0]
+		f.Runs = slices.DeleteFunc(f.Runs, func(n int) bool { return n != first && s.Seen[n] != nil && !s.Seen[n].Fixed })
+	}
+	for _, n := range slices.Sorted(maps.Keys(s.Seen)) {
+		if !s.Seen[n].Fixed {
+			fs.assign(n)
+		}
+	}
+	for _, f := range s.Findings {
+		if f.Share == 0 && !f.Examined {
+			fs.simplify(f)
+		}
+	}
+}
+
+// simplify lets a finding start from the simplest of its runs. That saves most of the shrinking,
+// and such a run is less likely to have a second cause.
+func (fs findings) simplify(f *Finding) {
+	if first, best := f.Runs[0], fs.simplest(f); best != first {
+		fs.state.Seen[first].Fixed, f.Anomalies, f.Others, f.LastWords = false, f.Anomalies[:1:1], nil, nil
+		fs.startFrom(f, best)
+	}
+}
+
+// simplest returns the first run of a finding, or a simpler one from which it has not started yet.
+func (fs findings) simplest(f *Finding) int {
+	seen, best := fs.state.Seen, f.Runs[0]
+	for _, n := range f.Runs {
+		if s := seen[n]; s != nil && !s.Fixed && slices.Contains(s.Anomalies, f.Anomalies[0]) &&
+			slices.Compare(s.size(), seen[best].size()) < 0 && exists(fs.runDir(n)) {
+			best = n
+		}
+	}
+	return best
+}
+
+// absorb merges the findings that are still being examined, if a known one explains them as they
+// are now. One of them may have kept a need that only makes its anomaly more likely.
+func (fs findings) absorb(known *Finding) {
+	for _, f := range slices.Clone(fs.state.Findings) {
+		if f.Share == 0 || f == known || f.Examined {
+			continue
+		}
+		if now, err := fs.read(f); err == nil && known.asCause().Explains(f.Anomalies[0], f.LastWords, fs.traits(now)) {
+			fs.merge(f, known)
+		}
+	}
+}
+
+// merge makes a finding a part of one with the same cause.
+func (fs findings) merge(f, known *Finding) {
+	known.Aliases = union(union(known.Aliases, f.Anomalies[:1]), f.Aliases)
+	for _, name := range f.Anomalies {
+		known.add(name, f.message(name), f.LastWords)
+	}
+	fs.forget(f, known)
+}
+
+// forget removes a finding, and gives its runs to the one that explains it.
+func (fs findings) forget(f, known *Finding) {
+	fs.o.Say("%s seems to have the same cause as %s", f.Name, known.Name)
+	known.Runs = union(known.Runs, f.Runs)
+	fs.state.Findings = slices.DeleteFunc(fs.state.Findings, func(other *Finding) bool { return other == f })
+	if err := errors.Join(os.RemoveAll(fs.path(f.Name)), os.RemoveAll(fs.file(f))); err != nil {
+		fs.o.Say("! %v", err)
+	}
+}
+
+// union appends the elements that a list lacks.
+func union[T comparable](list, more []T) []T {
+	for _, one := range more {
+		if !slices.Contains(list, one) {
+			list = append(list, one)
+		}
+	}
+	return list
+}

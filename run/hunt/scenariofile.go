@@ -1,0 +1,107 @@
+package hunt
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"schism/checker"
+	"schism/history"
+	"schism/internal/lazy"
+	"schism/run"
+	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/shrink"
+	"schism/scenario"
+)
+
+func (fs findings) file(f *Finding) string { return fs.path(f.Name + ".yaml") }
+
+func (fs findings) controlFile(f *Finding) string { return fs.path(f.Name + "-control.yaml") }
+
+// read returns the scenario of a finding.
+func (fs findings) read(f *Finding) (*shrink.Candidate, error) {
+	text, err := os.ReadFile(fs.file(f))
+	if err != nil {
+		return nil, err
+	}
+	s, err := scenario.Parse(fs.base.Path, text)
+	return &shrink.Candidate{Scenario: s, Text: text[len(heading().Find(text)):]}, err
+}
+
+var heading = lazy.Regexp(`^(#.*\n)*`)
+
+// writeFirst writes the scenario of the first run of a finding.
+func (fs findings) writeFirst(f *Finding) {
+	s, err := fs.scenarioOf(f.Runs[0], f.Anomalies[0])
+	if err == nil {
+		shrink.Fit(s.Scenario, fs.state.Learned.Startup)
+		s, err = shrink.Brief(s.Scenario)
+	}
+	if err == nil {
+		err = fs.write(f, s)
+	}
+	if err != nil {
+		fs.o.Say("! %s has no scenario: %v", f.Name, err)
+	}
+}
+
+// write writes the scenario of a finding. Its steps keep all their names while its faults shrink.
+func (fs findings) write(f *Finding, s *shrink.Candidate) (err error) {
+	text := s.Text
+	if f.Stage > shrinkingFaults {
+		if text, err = s.WithoutUnusedNames(); err != nil {
+			return err
+		}
+	}
+	often := fmt.Sprintf("Run %d of a hunt found it. The hunt has not counted how often this file does.", f.Runs[0])
+	if counted := f.Anomalies[0]; f.Of > 0 {
+		if counted == checker.CrashedNode && causes.NameAnError(f.LastWords) {
+			counted += " with this error"
+		}
+		often = fmt.Sprintf("%d of %s of this file found %s.", f.Failed, checker.ShowCount(f.Of, "run"), counted)
+	}
+	return replace(fs.file(f), append([]byte(comment(f.Message)+comment(often)), text...))
+}
+
+// comment returns a text as a comment of YAML.
+func comment(text string) string {
+	const columns = 98
+	var b strings.Builder
+	line := "#"
+	for _, word := range strings.Fields(history.Plain(text)) {
+		if len(line)+len(word) >= columns {
+			b.WriteString(line + "\n")
+			line = "#"
+		}
+		line += " " + word
+	}
+	return b.String() + line + "\n"
+}
+
+// scenarioOf returns the scenario of a run, with the faults that can have caused an anomaly. If
+// that is empty, it stands for any.
+func (fs findings) scenarioOf(n int, anomaly string) (*shrink.Candidate, error) {
+	dir := history.RunDir(fs.runDir(n))
+	var proof *checker.Anomaly
+	if r, err := run.LoadResult(dir); err == nil {
+		if i := slices.IndexFunc(r.Anomalies, func(a checker.Anomaly) bool { return a.Name == anomaly }); i >= 0 {
+			proof = &r.Anomalies[i]
+		}
+	}
+	// If a system does not say who leads, its roles often go with the names of its nodes.
+	return shrink.Struck(dir, proof, !fs.leads)
+}
+
+// traits returns what a cause may need of a scenario: the effects of its faults, and the paths of
+// the unusual settings that the hunt chose.
+func (fs findings) traits(s *shrink.Candidate) []string {
+	usual := func(path string) bool { return !causes.MayCause(path) || !fs.free(path) }
+	return append(causes.Effects(faults(s.Scenario)...), slices.DeleteFunc(s.Unusual(), usual)...)
+}
+
+// free reports whether a setting comes from the hunt, and not from the user.
+func (fs findings) free(path string) bool {
+	given, err := fs.given()
+	return fs.chooses(path) || err == nil && !dimension{path: path}.decidedBy(given)
+}
