@@ -38,7 +38,6 @@ const (
 	Impair     = netagent.Impair
 	Install    = netagent.Install
 	Kill       = netagent.Kill
-	Lease      = netagent.Lease
 	Look       = netagent.Look
 	Meter      = netagent.Meter
 	MountDisk  = netagent.MountDisk
@@ -57,8 +56,7 @@ const (
 )
 
 var (
-	Guard       = netagent.Guard
-	Run         = netagent.Run
-	RunInPod    = netagent.RunInPod
-	RunOnThread = netagent.RunOnThread
+	Guard    = netagent.Guard
+	Run      = netagent.Run
+	RunInPod = netagent.RunInPod
 )
