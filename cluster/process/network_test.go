@@ -328,7 +328,8 @@ func TestNetwork_Close(t *testing.T) {
 func TestNetwork_Addresses(t *testing.T) {
 	p := newPair(t)
 	all := []string{p.address(ab, "peer"), p.address(ba, "peer"), p.b.Addr().String()}
-	if slices.Sort(all); len(slices.Compact(all)) != 3 {
+	slices.Sort(all)
+	if len(slices.Compact(all)) != 3 {
 		t.Errorf("two links share an address: %v", all)
 	}
 }

@@ -73,7 +73,8 @@ func Read(dir fs.FS, q Query) Excerpt {
 	slices.SortStableFunc(inside, func(a, b part) int { return cmp.Compare(q.distance(a.at), q.distance(b.at)) })
 	read := int64(0)
 	for _, p := range inside {
-		if e.Cut = read > mostInside; e.Cut {
+		e.Cut = read > mostInside
+		if e.Cut {
 			break
 		}
 		read += p.to - p.from
@@ -175,7 +176,8 @@ func (r *reader) lines(p part) iter.Seq2[int64, string] {
 			if text := logline.Clean(string(line)); begins && strings.TrimSpace(text) != "" && !yield(offset, text) {
 				return
 			}
-			if offset, begins = offset+int64(len(line)), err == nil; err != nil && err != bufio.ErrBufferFull {
+			offset, begins = offset+int64(len(line)), err == nil
+			if err != nil && err != bufio.ErrBufferFull {
 				return
 			}
 		}
@@ -187,7 +189,8 @@ func (r *reader) kind(line string) *Kind {
 	hash := uint64(14695981039346656037) // FNV-1a
 	for i, b := range []byte(line) {
 		if b >= '0' && b <= '9' {
-			if b = '0'; i > 0 && line[i-1] >= '0' && line[i-1] <= '9' {
+			b = '0'
+			if i > 0 && line[i-1] >= '0' && line[i-1] <= '9' {
 				continue
 			}
 		}

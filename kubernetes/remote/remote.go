@@ -157,10 +157,12 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 			if err != nil {
 				break
 			}
-			if last = time.Now(); n == 1 { // the run there says what it waits for
+			last = time.Now()
+			if n == 1 { // the run there says what it waits for
 				resume = pending.Pause(ctx)
 			}
-			if over = strings.TrimSpace(line) == kubernetes.Over; over {
+			over = strings.TrimSpace(line) == kubernetes.Over
+			if over {
 				break
 			}
 			if n == 1 && line != first { // a new log: the pod was killed, or the cluster rotated the old one
