@@ -28,6 +28,7 @@ var nearLinear = []struct {
 	funcs            []string // nil: all
 }{
 	{".", "longest.go", "Longest", nil},
+	{"internal/align", "align.go", "Align", nil},
 	{"register", "zones.go", "Golden|EveryWayAgrees", []string{"zones", "forward", "block", "sweep"}},
 	{"register", "valuechains.go", "Golden|EveryWayAgrees", []string{"observe", "addRead", "addReplacement",
 		"buildChains", "findProofs", "addProof"}},
@@ -36,7 +37,7 @@ var nearLinear = []struct {
 	{"register", "rewrites.go", "Refute|EveryWayAgrees", []string{"tooFewWrites", "add", "without"}},
 	{"list", "list.go", "Golden|RecurringToken|EveryWayAgrees", []string{"judge"}},
 	{"list", "key.go", "Golden|NotJudged|RecurringToken|Cancelled|RefusedTokenAgain|EveryWayAgrees",
-		[]string{"split", "fillWhole", "add", "addAppend", "cutBefore", "withoutRepeats", "newPrefixParser"}},
+		[]string{"newKey", "fillWhole", "add", "addAppend", "cutBefore", "withoutRepeats", "newPrefixParser"}},
 	{"list", "sightings.go", "Golden|EveryWayAgrees", nil},
 	{"list", "missing.go", "Golden|EveryWayAgrees", []string{"isLost", "gaps", "gap", "byAge",
 		"byPrefix", "oldestMissing", "lostAtEnd"}},
@@ -134,11 +135,6 @@ var equivalent = map[string]string{
 
 	// Sessions and staleness do not parse a list that is a prefix of the longest one. This only saves
 	// time.
-	"list.go views: len(v.text) > len(l.longest.text)": "it chooses the list that others are compared with first",
-	"list.go align: v != l.longest": "the longest is then the beginning of nothing, and all are " +
-		"taken apart",
-	"list.go begins: l.texts != nil": "no list is then the beginning of another, and all are taken " +
-		"apart",
 	"list.go sessions: i%256 == 0": "it is how often the time is asked for",
 }
 
@@ -159,7 +155,7 @@ func TestEveryComparisonMatters(t *testing.T) {
 	if !*mutate {
 		t.Skip("with -mutate only")
 	}
-	for _, pkg := range []string{".", "register", "list", "objects", "session", "staleness", "txn"} {
+	for _, pkg := range []string{".", "internal/align", "register", "list", "objects", "session", "staleness", "txn"} {
 		t.Run(pkg, func(t *testing.T) {
 			binary, mutants := build(t, pkg)
 			limits := make(map[string]time.Duration) // for each choice of tests
@@ -224,7 +220,7 @@ func build(t *testing.T, pkg string) (binary string, all []mutant) {
 			put(f.file, source)
 		}
 	}
-	put("flipif.go", fmt.Appendf(nil, flip, map[bool]string{true: "checker", false: pkg}[pkg == "."]))
+	put("flipif.go", fmt.Appendf(nil, flip, map[bool]string{true: "checker", false: filepath.Base(pkg)}[pkg == "."]))
 	overlay, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
 		t.Fatal(err)
