@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -69,12 +70,7 @@ func (f FaultLife) Resolved() Fault {
 	var all Fault
 	for _, e := range f.Events {
 		all.ID, all.Text = e.ID, e.Text
-		if e.What != "" {
-			all.What = e.What
-		}
-		if e.Step != "" {
-			all.Step = e.Step
-		}
+		all.What, all.Step, all.Load = cmp.Or(e.What, all.What), cmp.Or(e.Step, all.Step), cmp.Or(e.Load, all.Load)
 		if e.Targets != nil {
 			all.Targets = e.Targets
 		}
@@ -86,9 +82,6 @@ func (f FaultLife) Resolved() Fault {
 		}
 		if e.Clients != nil {
 			all.Clients = e.Clients
-		}
-		if e.Load != "" {
-			all.Load = e.Load
 		}
 		if e.Nodes != nil {
 			all.Nodes = e.Nodes
@@ -294,7 +287,8 @@ func (l *FaultLife) step(e Event, f Fault) {
 	case FaultEnd:
 		l.End = e.At()
 	case FaultHealed:
-		if l.Gone = f.Bit; f.Bit == nil || *f.Bit { // otherwise it may be active until the end
+		l.Gone = f.Bit
+		if f.Bit == nil || *f.Bit { // otherwise it may be active until the end
 			l.Healed = e.At()
 		}
 	}

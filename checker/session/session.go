@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/engine"
 	"schism/checker/internal/proofs"
 	"schism/history"
 )
@@ -28,15 +29,13 @@ type Sessions struct {
 	Lists  bool
 }
 
-const defaultTime = 60 * time.Second
-
 // Name is the checker's name in results.
 func (Sessions) Name() string { return "sessions" }
 
 // Check judges one key after the other. Keys that it does not reach in time are Unknown.
 func (c Sessions) Check(ctx context.Context, h *history.History) checker.Check {
 	started := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Limits.Time, defaultTime))
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Limits.Time, engine.DefaultTime))
 	defer cancel()
 	check := checker.Check{Name: c.Name(), Figures: map[string]float64{}}
 	var verdicts []checker.Verdict

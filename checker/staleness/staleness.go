@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/engine"
 	"schism/checker/internal/proofs"
 	"schism/history"
 )
@@ -35,15 +36,13 @@ type Checker struct {
 	Lists  bool
 }
 
-const defaultTime = 60 * time.Second
-
 // Name is the checker's name in results.
 func (Checker) Name() string { return "staleness" }
 
 // Check measures every key. A key that it cannot measure, or not in time, is Unknown.
 func (c Checker) Check(ctx context.Context, h *history.History) checker.Check {
 	started := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Bounds.Time, defaultTime))
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Bounds.Time, engine.DefaultTime))
 	defer cancel()
 	check := checker.Check{Name: c.Name(), Figures: make(map[string]float64)}
 	verdicts := []checker.Verdict{checker.Valid}
