@@ -210,8 +210,8 @@ func (q *queueValues) goneValues(by int32, values, takers []int32) *finding {
 	if o.kind == queueDequeue {
 		later := k.source(&k.ops[q.enqueue[o.value]])
 		f.Name, f.Ops = checker.Reordered, append(f.Ops, later)
-		f.Message = fmt.Sprintf("%s, although %s%s, before %s began, and %s", k.describe(o), proofs.Acknowledged(first), others,
-			checker.ShowWrite(later), shows)
+		f.Message = fmt.Sprintf("%s, although %s%s, before %s began, and %s", k.describe(o), proofs.Acknowledged(first),
+			others, checker.ShowWrite(later), shows)
 		f.Proof = cmp.Or(f.Proof, firstInFirstOut)
 		return f
 	}

@@ -92,7 +92,8 @@ func (l *layers) wentBack(p [2]int32) *finding {
 	k := l.key
 	f := k.pair(checker.Reordered, p)
 	f.Message = fmt.Sprintf("%s, without %s, although %s and ended %s", k.describe(&k.ops[p[0]]),
-		k.show(firstMissing(k.ops[p[1]].list, k.ops[p[0]].list)), k.describe(&k.ops[p[1]]), proofs.Earlier(f.Ops[1], f.Focus))
+		k.show(firstMissing(k.ops[p[1]].list, k.ops[p[0]].list)), k.describe(&k.ops[p[1]]),
+		proofs.Earlier(f.Ops[1], f.Focus))
 	f.Proof = "a set that only grows never shows less than before."
 	return f
 }
