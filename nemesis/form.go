@@ -31,8 +31,8 @@ type Traits struct {
 	Lingers bool
 	// Incidental is true if the fault only makes a race more likely, and seldom causes one.
 	Incidental bool
-	// OnRequest is true if most correct systems do not promise to survive the fault. Corrupt passes the
-	// checksum of TCP: without TLS, it crashes etcd and makes ZooKeeper's servers diverge.
+	// OnRequest is true if most correct systems do not promise to survive the fault. Corrupt passes
+	// the checksum of TCP: without TLS, it crashes etcd and makes ZooKeeper's servers diverge.
 	OnRequest bool
 }
 

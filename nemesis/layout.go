@@ -44,6 +44,23 @@ func (s *Step) outsiders(nodes []string) (names []string) {
 	return names
 }
 
+// Links returns the arrows by which the fault of a step names its links, if it does so.
+func (s *Step) Links() Arrows {
+	switch f := s.Fault.(type) {
+	case *Cut:
+		return f.Links
+	case *Delay:
+		return f.Links
+	case *Loss:
+		return f.Links
+	case *RateLimit:
+		return f.Links
+	case *Corrupt:
+		return f.Links
+	}
+	return nil
+}
+
 // The reasons why a step cannot choose a node.
 const (
 	noData    = "holds no data"
@@ -55,13 +72,7 @@ func (s *Step) pool(nodes []string, l history.Layout) (pool []string, others str
 	if _, disk := s.Fault.(OnDisk); disk || s.Until.moment.call() != "" {
 		return l.Holding(nodes), noData
 	}
-	var links Arrows
-	switch f := s.Fault.(type) {
-	case *Cut:
-		links = f.Links
-	case *Delay:
-		links = f.Links
-	}
+	links := s.Links()
 	ofNodes := func(a Arrow) bool { return a.From != history.Clients && a.To != history.Clients }
 	if s.Ask != nil || slices.Contains(s.outsiders(nodes), history.Clients) && len(links) > 0 &&
 		!slices.ContainsFunc(links, ofNodes) {

@@ -275,10 +275,7 @@ func (p *Picker) pick(ctx context.Context, s Selector) (chosen []string, err err
 // prefer lets random selectors choose among the members; for add, among the other nodes.
 func (p *Picker) prefer(r *Roster, step *Step) {
 	_, p.links = step.Fault.(withOutsiders)
-	switch step.Fault.(type) {
-	case *Loss, *RateLimit, *Corrupt:
-		p.links = true
-	}
+	p.links = p.links || len(step.Links()) > 0
 	p.passed = r.with(spare, joining, leaving, removed)
 	if step.Fault != nil && step.Fault.Kind() == kindAdd {
 		p.passed = r.with(member)

@@ -22,6 +22,7 @@ type Topic struct {
 	About   string          // one line
 	More    string          // paragraphs for `schism explain`, or empty
 	Example checker.Example // of an anomaly
+	File    string          // the text that defines it, if a file does
 }
 
 // Topics returns all entries, group by group. Defects are missing here: the system lists its own.

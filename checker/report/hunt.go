@@ -24,6 +24,16 @@ type Hunt struct {
 	Doubt     string
 	Undecided []HuntReport
 	Moments   []HuntMoment
+	Recipes   []HuntRecipe
+}
+
+// HuntRecipe is the account of a recipe.
+type HuntRecipe struct {
+	Name, About             string
+	Episode                 bool // it writes a part of a run
+	Runs, Vacuous, Findings int
+	Seconds                 float64
+	Unused                  string // why it has had no run; empty: it has
 }
 
 // HuntMoment is a kind of line or call that the system has shown.
@@ -41,6 +51,7 @@ type HuntFinding struct {
 	Message string
 	Others  []string // the messages of the other anomalies that it causes
 	Often   string   // how often it comes back
+	Recipe  string   // that made it; may be empty
 	File    string   // of the smallest scenario
 	Text    string   // its YAML; empty if the anomaly did not come back
 	Control string   // the YAML of a scenario that is valid; may be empty
@@ -92,6 +103,8 @@ type huntPage struct {
 	Undecided []HuntReport
 	Struck    []HuntMoment
 	NotYet    []HuntMoment
+	// The recipes for whole runs and for episodes that have had a run, and all others.
+	OfRuns, OfEpisodes, Unused []HuntRecipe
 }
 
 // HuntPage returns the page as HTML. Like a report, it needs no network and no other file.
@@ -106,6 +119,16 @@ func HuntPage(h Hunt) ([]byte, error) {
 			p.Struck = append(p.Struck, m)
 		} else {
 			p.NotYet = append(p.NotYet, m)
+		}
+	}
+	for _, r := range h.Recipes {
+		switch {
+		case r.Runs+r.Findings == 0:
+			p.Unused = append(p.Unused, r)
+		case r.Episode:
+			p.OfEpisodes = append(p.OfEpisodes, r)
+		default:
+			p.OfRuns = append(p.OfRuns, r)
 		}
 	}
 	if h.Doubt != "" {

@@ -28,6 +28,7 @@ type huntFlags struct {
 	store   string
 	resume  string
 	maxDisk string
+	recipes string
 }
 
 func huntCommand() *cobra.Command {
@@ -38,12 +39,14 @@ func huntCommand() *cobra.Command {
 		Long: `Search for the faults that break a system. The scenario names the system and its client.
 A hunt runs it repeatedly with different random faults, many of them nested, and different
 settings. It keeps everything that the scenario sets, except for faults and expectations.
-To try several values for a setting of the system, list them under vary.
+To try several values for a setting of the system, list them under vary. Recipes write the
+faults: "schism list recipes" shows them, and --recipes adds your own.
 
 If a run finds an anomaly, the hunt reproduces it and shrinks the failing scenario. The
 result is a small scenario for "schism run", and a control: the same without the cause.
 Meanwhile, it spends at least half of its time on the search for other causes.`,
 		Example: `  schism hunt db.yaml --for 30m
+  schism hunt db.yaml --recipes my-recipes --only my-cut,late-heir
   schism hunt --resume store/hunt-db/2026-01-31T10-15-00`,
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: scenarioFiles,
@@ -60,7 +63,9 @@ Meanwhile, it spends at least half of its time on the search for other causes.`,
 	flags.StringArrayVar(&f.state.Set, "set", nil,
 		"override a value in the scenario: --set workload.name=append; can be repeated")
 	flags.StringVar(&f.state.Variant, "variant", "", "the variant of the scenario, if it has variants")
-	flags.StringSliceVar(&f.state.Without, "without", nil, "faults to exclude: power-loss,clock")
+	flags.StringSliceVar(&f.state.Without, "without", nil, "faults and recipes to exclude: power-loss,long-outage")
+	flags.StringSliceVar(&f.state.Only, "only", nil, "use only these recipes: comeback,torn-writes")
+	flags.StringVar(&f.recipes, "recipes", "", recipesUse)
 	flags.StringSliceVar(&f.state.With, "with", nil, "faults to add, which few systems promise to survive: corrupt")
 	flags.StringSliceVar(&f.state.Ignore, "ignore", nil, "anomalies that you know, and that are no findings: stale-read")
 	flags.IntVar(&f.options.Jobs, "jobs", 0,
@@ -110,6 +115,7 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	err = hunt.Run(cmd.Context(), state, runtime, f.options)
 	line.close()
 	if err != nil && state.Runs == 0 { // there is no page
+		_ = os.Remove(f.options.Dir) // only if it is empty
 		return err
 	}
 	fmt.Fprint(cmd.OutOrStdout(), huntSummary(state, f.options.Dir))
@@ -137,7 +143,11 @@ func huntSummary(s *hunt.State, dir string) string {
 	var b strings.Builder
 	for i, f := range s.Ranked() {
 		fmt.Fprintf(&b, "\n%s\n", f.Name)
-		for _, text := range append(f.Messages(), s.Status(f)) {
+		status := s.Status(f)
+		if f.Recipe != "" {
+			status += " It comes from the recipe " + f.Recipe + "."
+		}
+		for _, text := range append(f.Messages(), status) {
 			b.WriteString(wrap(history.Plain(text), "  "))
 		}
 		file := filepath.Join(dir, f.Name+".yaml")
@@ -165,6 +175,20 @@ func huntSummary(s *hunt.State, dir string) string {
 	return b.String()
 }
 
+const recipesUse = "a folder with your own recipes, one in each YAML file"
+
+// ownRecipes reads the value of --recipes. It returns no files if that is empty.
+func ownRecipes(folder string) (map[string]string, error) {
+	if folder == "" {
+		return nil, nil
+	}
+	files, err := hunt.ReadRecipes(folder)
+	if err != nil {
+		return nil, fmt.Errorf("--recipes: %w", err)
+	}
+	return files, nil
+}
+
 func indent(text string) string {
 	return "    " + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n    ") + "\n"
 }
@@ -175,7 +199,8 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 		return nil, errors.New("name either a scenario or, with --resume, the directory of a hunt")
 	}
 	if f.resume != "" {
-		for _, name := range []string{"runtime", "context", "store", "seed", "set", "variant", "with", "without"} {
+		for _, name := range []string{"runtime", "context", "store", "seed", "set", "variant", "with", "without", "only",
+			"recipes"} {
 			if cmd.Flags().Changed(name) {
 				return nil, fmt.Errorf("a hunt goes on as it began, so --resume cannot change --%s: "+
 					"leave that out, or start a new hunt", name)
@@ -200,6 +225,9 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 		return nil, err
 	}
 	if f.state.File, err = filepath.Abs(file); err != nil {
+		return nil, err
+	}
+	if f.state.RecipeFiles, err = ownRecipes(f.recipes); err != nil {
 		return nil, err
 	}
 	f.state.Text = string(text)

@@ -8,17 +8,31 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/configs/strictyaml"
+	"schism/history"
+	"schism/run/hunt"
 	"schism/scenario"
 	"schism/targetnode"
 )
 
-// topics returns all entries of `schism list`, including the defects of the bundled store.
-func topics() []scenario.Topic {
-	all := scenario.Topics()
+// topics returns all entries of `schism list`, including the defects of the bundled store, and the
+// user's recipes in a folder unless that is empty.
+func topics(folder string) ([]scenario.Topic, error) {
+	files, err := ownRecipes(folder)
+	if err != nil {
+		return nil, err
+	}
+	recipes, err := hunt.RecipeTopics(files)
+	all := append(scenario.Topics(), recipes...)
 	for _, d := range targetnode.KnownDefects() {
 		all = append(all, scenario.Topic{Group: "defects", Name: d.Name, About: d.About, More: defectUse})
 	}
-	return append(all, builtinTopics()...)
+	return append(all, builtinTopics()...), err
+}
+
+// usualTopics is topics without the user's recipes, which alone can have mistakes.
+func usualTopics() []scenario.Topic {
+	all, _ := topics("")
+	return all
 }
 
 const defectUse = `A deliberate bug in raft-kv, off by default. To see whether a test finds it, set
@@ -42,6 +56,7 @@ func topicNames(all []scenario.Topic) (names []string) {
 }
 
 func listCommand() *cobra.Command {
+	var recipes string
 	cmd := &cobra.Command{
 		Use:   "list [GROUP]",
 		Short: "List the names that scenarios and results use",
@@ -51,7 +66,10 @@ func listCommand() *cobra.Command {
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: firstOf(groups),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			all := topics()
+			all, err := topics(recipes)
+			if err != nil {
+				return err
+			}
 			chosen := groups(all)
 			if len(args) > 0 {
 				if args[0] == "targets" { // the old name of the systems
@@ -62,13 +80,14 @@ func listCommand() *cobra.Command {
 				}
 				chosen = args
 			}
-			_, err := fmt.Fprint(cmd.OutOrStdout(), listed(all, chosen))
+			_, err = fmt.Fprint(cmd.OutOrStdout(), listed(all, chosen))
 			return err
 		},
 	}
+	cmd.Flags().StringVar(&recipes, "recipes", "", recipesUse)
 	// Only the help needs the groups. To find them here would slow down the start of every command.
 	cmd.SetHelpFunc(func(_ *cobra.Command, args []string) {
-		cmd.Long += "\n\n" + wrap(strings.Join(groups(topics()), ", ")+".", "Groups: ")
+		cmd.Long += "\n\n" + wrap(strings.Join(groups(usualTopics()), ", ")+".", "Groups: ")
 		cmd.Root().HelpFunc()(cmd, args)
 	})
 	return cmd
@@ -96,7 +115,8 @@ func listed(all []scenario.Topic, chosen []string) string {
 }
 
 func explainCommand() *cobra.Command {
-	return &cobra.Command{
+	var recipes string
+	cmd := &cobra.Command{
 		Use:   "explain NAME",
 		Short: "Explain an anomaly, a fault, a model, an isolation level or another name",
 		Long: `Explain a name from "schism list". If the name has several meanings, all are shown.
@@ -105,16 +125,21 @@ A bundled scenario of that name comes last.`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: firstOf(topicNames),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			all := topics()
+			all, err := topics(recipes)
+			if err != nil {
+				return err
+			}
 			text := explained(all, args[0])
 			if text == "" {
 				return fmt.Errorf("unknown name %q: %s `schism list` shows all names", args[0],
 					strictyaml.DidYouMean(args[0], topicNames(all)))
 			}
-			_, err := fmt.Fprint(cmd.OutOrStdout(), text)
+			_, err = fmt.Fprint(cmd.OutOrStdout(), text)
 			return err
 		},
 	}
+	cmd.Flags().StringVar(&recipes, "recipes", "", recipesUse)
+	return cmd
 }
 
 // explained returns "" for an unknown name. Several topics may share a name.
@@ -134,6 +159,9 @@ func explained(all []scenario.Topic, name string) string {
 				b.WriteString("\n" + wrap(paragraph, ""))
 			}
 		}
+		if t.File != "" {
+			b.WriteString("\nIts file:\n\n" + indent(history.Plain(leadingComment().ReplaceAllString(t.File, ""))))
+		}
 		if t.Example.Events != "" {
 			fmt.Fprintf(&b, "\nExample, with the model %s. Each line begins with the number of a client:\n%s", t.Example.Model,
 				strings.ReplaceAll(strings.TrimSuffix(t.Example.Events, "\n"), "\n", "\n    ")+"\n")
@@ -148,6 +176,6 @@ func firstOf(choices func([]scenario.Topic) []string) cobra.CompletionFunc {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return choices(topics()), cobra.ShellCompDirectiveNoFileComp
+		return choices(usualTopics()), cobra.ShellCompDirectiveNoFileComp
 	}
 }

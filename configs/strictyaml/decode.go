@@ -53,7 +53,7 @@ func DecodeOverlaid(file string, data []byte, v any, o *Overlays, vary *Vary, se
 		d.add(1, 1, "", fmt.Sprintf("the file is larger than %d bytes", MaxBytes))
 		return d
 	}
-	d.parse(asUTF8(data))
+	d.parse(AsUTF8(data))
 	if d.root != nil && d.refuseAliases(d.root) && d.refuseStrays(d.root) {
 		o.lay(d)
 		for _, s := range vary.lay(d, set) {

@@ -7,9 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// asUTF8 converts UTF-16, which some editors of Windows write. As YAML says, it begins with a byte
+// AsUTF8 converts UTF-16, which some editors of Windows write. As YAML says, it begins with a byte
 // order mark or with an ASCII character.
-func asUTF8(data []byte) []byte {
+func AsUTF8(data []byte) []byte {
 	var order binary.ByteOrder
 	switch {
 	case len(data) < 2:

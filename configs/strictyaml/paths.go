@@ -10,7 +10,7 @@ import (
 // A list counts as one value.
 func Paths(file string, data []byte) ([]string, error) {
 	d := &Document{file: file, places: make(map[any]*yaml.Node), sources: make(map[*yaml.Node]string)}
-	d.parse(asUTF8(data))
+	d.parse(AsUTF8(data))
 	if d.root == nil {
 		return nil, d.Err()
 	}

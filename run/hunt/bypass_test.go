@@ -6,11 +6,12 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/run/hunt/internal/draw"
 )
 
 // Valid runs with other faults do not hide that partitions miss the nodes, also after a resume.
 func TestHunt_Bypassed(t *testing.T) {
-	h := &hunt{space: &space{}, o: Options{Dir: t.TempDir(), Say: t.Logf},
+	h := &hunt{Space: new(draw.Space), o: Options{Dir: t.TempDir(), Say: t.Logf},
 		state: &State{Format: format, Verdicts: make(map[string]int)}}
 	h.judged(1, 0, &checker.Result{Verdict: checker.Valid})
 	if doubt := h.state.Doubt(); doubt != "" {

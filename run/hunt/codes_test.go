@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/run/hunt/internal/draw"
 	"schism/run/internal/memory"
 	"schism/scenario"
 )
@@ -87,7 +88,7 @@ workload: {name: register, clients: 6, keys: 1, rate: 30/s, mix: {read: 1, write
 				t.Fatal(err)
 			}
 			synctest.Test(t, func(t *testing.T) {
-				h := &hunt{space: in, o: options(t, 1)}
+				h := &hunt{Space: in, o: options(t, 1)}
 				h.o.Run.Binary, h.play = "unused", h.playWhole
 				on := &reuse{dir: h.path("cluster")}
 				on.instead = func(ctx context.Context, r cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
@@ -98,7 +99,8 @@ workload: {name: register, clients: 6, keys: 1, rate: 30/s, mix: {read: 1, write
 				if err := h.load(t.Context(), new(State)); err != nil {
 					t.Fatal(err)
 				}
-				if _, err := h.search(t.Context(), 1, s, on); err != nil || !c.want(h.state) {
+				one := draw.Run{Scenario: s, Recipe: &draw.Recipe{Name: "test"}}
+				if _, err := h.search(t.Context(), 1, one, on); err != nil || !c.want(h.state) {
 					t.Errorf("error: %v; the hunt has wasted %v and learned %+v", err, h.state.Wasted, h.state.Learned)
 				}
 			})

@@ -73,7 +73,8 @@ func (h *hunt) kept() ([]int, error) {
 	}
 	var numbers []int
 	for _, e := range entries {
-		if n, err := strconv.Atoi(e.Name()); err == nil && !h.running[n] {
+		n, err := strconv.Atoi(e.Name())
+		if _, running := h.running[n]; err == nil && !running {
 			numbers = append(numbers, n)
 		}
 	}

@@ -127,6 +127,7 @@ func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) 
 			return
 		}
 		f.Failed, f.Of, f.Message, f.LastWords, f.Took = next.Failed, next.Of, next.Message, next.LastWords, t.longest
+		f.Recipe = next.Recipe
 		f.Shows = union(f.Anomalies[:1:1], t.usual()) // what is gone may have had anomalies of its own
 		for _, name := range t.shows {
 			if f.Stage == counting {

@@ -59,7 +59,7 @@ func TestNext_NewCauses(t *testing.T) {
 func TestAttempt_Hangs(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {
-		h := &hunt{space: in, o: options(t, 1)}
+		h := &hunt{Space: in, o: options(t, 1)}
 		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, cluster *reuse) (*checker.Result, error) {
 			if len(s.Nemesis) == 0 {
 				<-ctx.Done()

@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -10,6 +9,7 @@ import (
 
 	"schism/cluster/process"
 	"schism/nemesis"
+	"schism/run/hunt/internal/draw"
 	"schism/run/internal/memory"
 )
 
@@ -26,16 +26,16 @@ func TestHunt_TimesFailovers(t *testing.T) {
 		"no failover":            {"plain-memory", "no-failover", false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			in, err := survey(Base{Runtime: process.Runtime{}, Text: fmt.Appendf(nil, `
+			in, err := draw.Survey(Base{Runtime: process.Runtime{}, Text: fmt.Appendf(nil, `
 name: store
 cluster: {runtime: process, system: %s, nodes: 3, options: {defects: [%s]}}
 workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 `, c.system, c.defects),
-				Without: slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool { return kind == "kill" })})
+				Without: allBut("kill")})
 			if err != nil {
 				t.Fatal(err)
 			}
-			h, state := &hunt{space: in, o: options(t, 1)}, &State{For: time.Minute, Seed: 1}
+			h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: time.Minute, Seed: 1}
 			h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
 			synctest.Test(t, func(t *testing.T) { until(t, h, state, func(s State) bool { return len(s.Verdicts) > 0 }) })
 			got := state.Learned.Leader
@@ -45,8 +45,8 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 			}
 			var later string
 			for n := range 10 {
-				s, err := h.choose(2 + n)
-				if err != nil || timesFailovers(s) {
+				s, err := h.choose(t.Context(), 2+n)
+				if err != nil || s.Recipe.Name == draw.Failovers {
 					t.Fatalf("run %d times failovers again, or has the error %v", 2+n, err)
 				}
 				s.Nemesis.Each(func(step *nemesis.Step) { later += step.String() + "\n" })
@@ -55,17 +55,5 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 				t.Errorf("later runs have the steps\n%s", later)
 			}
 		})
-	}
-}
-
-func TestSparingClients(t *testing.T) {
-	for forwards, want := range map[bool]string{false: "{delay:", true: "{load: 8/s, meanwhile: [{delay:"} {
-		all := drawnShapes(t, func(e *episode) string {
-			e.lessons.leader.Forwards = forwards
-			return e.overstay()
-		}, []string{"transfer", "wall-clock"}, "workload.clients=6", "workload.timeout=2s")
-		if !strings.HasPrefix(all[0], want) {
-			t.Errorf("forwards is %v, and the episode is %s", forwards, all[0])
-		}
 	}
 }

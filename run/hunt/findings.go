@@ -11,12 +11,13 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/run/hunt/internal/draw"
 )
 
 // findings keeps the findings of a hunt: which runs belong to each one, and the file with its
 // scenario. Whoever changes them holds the lock of the hunt.
 type findings struct {
-	*space
+	*draw.Space
 	state *State
 	o     *Options
 }

@@ -13,16 +13,18 @@ import (
 	"schism/history"
 	"schism/run"
 	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/draw"
 	"schism/scenario"
 )
 
 // fixed returns a space in which only the faults and the name of the workload vary.
-func fixed(t *testing.T) *space {
-	s := few(t)
-	s.base.Text = []byte("name: store\ncluster: {nodes: 3}\nworkload: {clients: 3, keys: 1}")
-	s.combinations, s.varied = s.combinations[:1], nil
-	s.open = []dimension{{"workload.name", oneOf("register", "list-append")}}
-	return s
+func fixed(t *testing.T) *draw.Space {
+	return few(t, `
+name: store
+cluster: {nodes: 3}
+workload: {clients: 3, keys: 1, rate: 200/s, timeout: 1s, watchers: false}
+vary: {workload.name: [register, list-append]}
+`, "kill", "partition", "pause")
 }
 
 // on returns a bug that each of some faults shows.
@@ -46,7 +48,7 @@ func TestHunt_SeveralCauses(t *testing.T) {
 		system := lasting(time.Second, buggy(on("stale-read", "partition", "pause"),
 			on("split-brain", "partition", "pause"), on("split-brain", "kill"), on("crashed-node", "kill")))
 		searches, repetitions := 0, 0
-		h := &hunt{space: in, o: options(t, 1)}
+		h := &hunt{Space: in, o: options(t, 1)}
 		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
 			if on != nil {
 				searches++
@@ -73,11 +75,11 @@ func TestHunt_SeveralCauses(t *testing.T) {
 		}
 		cuts := 0
 		for n := range 20 {
-			s, err := h.choose(1000 + n)
+			s, err := h.choose(t.Context(), 1000+n)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if slices.Contains(causes.Effects(faults(s)...), "partition") {
+			if slices.Contains(causes.Effects(faults(s.Scenario)...), "partition") {
 				cuts++
 			}
 		}
@@ -182,7 +184,7 @@ func TestLooksPast(t *testing.T) {
 func TestHunt_DoesNotComeBack(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {
-		h := &hunt{space: in, o: options(t, 1)}
+		h := &hunt{Space: in, o: options(t, 1)}
 		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, cluster *reuse) (*checker.Result, error) {
 			if cluster == nil {
 				time.Sleep(time.Second / 10)
@@ -205,7 +207,7 @@ func TestHunt_DoesNotComeBack(t *testing.T) {
 func TestHunt_Killed(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {
-		h, deaths := &hunt{space: in, o: options(t, 1)}, 0
+		h, deaths := &hunt{Space: in, o: options(t, 1)}, 0
 		die := func() {
 			deaths++
 			o := options(t, 1)
@@ -213,7 +215,7 @@ func TestHunt_Killed(t *testing.T) {
 			if err := os.CopyFS(o.Dir, os.DirFS(h.o.Dir)); err != nil {
 				t.Error(err)
 			}
-			checkResumed(t, &hunt{space: in, o: o})
+			checkResumed(t, &hunt{Space: in, o: o})
 		}
 		system := buggy(on("lost-write", "kill"), on("split-brain", "partition", "pause"))
 		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {

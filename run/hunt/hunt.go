@@ -1,12 +1,8 @@
-// Package hunt searches for the schedule that breaks a system, and makes it small. It draws one
-// scenario after the other from a seed, runs them, and shrinks those that find an anomaly.
 package hunt
 
 import (
 	"context"
 	"errors"
-	"fmt"
-	"os"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -16,8 +12,8 @@ import (
 
 	"schism/checker"
 	"schism/cluster"
-	"schism/history"
 	"schism/run"
+	"schism/run/hunt/internal/draw"
 	"schism/scenario"
 )
 
@@ -50,7 +46,7 @@ func Jobs(on cluster.Runtime) int {
 
 // hunt is a hunt that goes on.
 type hunt struct {
-	*space
+	*draw.Space
 	o     Options
 	play  player
 	room  func() float64 // the idle share of the machine
@@ -59,13 +55,16 @@ type hunt struct {
 
 	jobs     *jobs
 	examiner examiner
-	ahead    atomic.Int64  // how much longer the hunt has searched than examined, as a time.Duration
-	lots     atomic.Uint64 // see nextLot
-	playing  sync.Map      // when each run that goes on began, by its directory
+	ahead    atomic.Int64 // how much longer the hunt has searched than examined, as a time.Duration
+	skipped  atomic.Int64 // runs in a row to which no recipe applied
+	playing  sync.Map     // when each run that goes on began, by its directory
 
-	mu       sync.Mutex // guards the rest
+	choosing sync.Mutex // the recipes take their turns one run at a time; it is taken before mu
+
+	mu       sync.Mutex    // guards the rest
+	timing   chan struct{} // closes when the run that times failovers is over; nil: none goes on
 	state    *State
-	running  map[int]bool       // by the number of the run
+	running  map[int]string     // the recipes of the runs of the groups that go on; empty until one is drawn
 	stopped  []int              // the next run of each group that has given its job away
 	drawings map[string]drawing // by the name and the place of the finding
 	noted    []string           // the kinds of notes that it has repeated
@@ -78,14 +77,14 @@ type player func(ctx context.Context, s *scenario.Scenario, dir string, on *reus
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
 func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error {
-	s, err := survey(Base{
+	s, err := draw.Survey(Base{
 		Path: state.File, Text: []byte(state.Text), Variant: state.Variant, Set: state.Set, Runtime: on,
-		Without: state.Without, With: state.With, Flat: o.Flat,
+		Without: state.Without, With: state.With, Only: state.Only, Recipes: state.RecipeFiles, Flat: o.Flat,
 	})
 	if err != nil {
 		return err
 	}
-	h := &hunt{space: s, o: o, room: room()}
+	h := &hunt{Space: s, o: o, room: room()}
 	h.play = h.playWhole
 	return h.run(ctx, state)
 }
@@ -129,7 +128,7 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 	}
 	ctx, stop := context.WithTimeout(ctx, state.For-state.Spent)
 	defer stop()
-	defer h.update(func() {})
+	defer h.update(h.sayUnused)
 	h.sayFixed()
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.Go(func() error {
@@ -196,96 +195,6 @@ func (h *hunt) catchUp(ctx context.Context) (err error) {
 	return err
 }
 
-// runGroup runs the scenarios of one group, until its job is wanted elsewhere. They use one cluster
-// in turn, as long as no fault can have left something behind in it.
-func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
-	first := h.begin()
-	on := &reuse{dir: h.path(fmt.Sprintf("%s%d", clusters, first)), instead: h.o.Run.Start}
-	end := func() {
-		if err := on.end(context.WithoutCancel(ctx)); err != nil {
-			h.o.Say("! a cluster could not be removed: %v; `schism clean` tries again", err)
-		}
-	}
-	n := first
-	defer func() {
-		end()
-		err = errors.Join(err, h.over(first, n))
-	}()
-	for ; n <= lastOfGroup(first) && !ended(ctx) && (n == first || !wanted()); n++ {
-		s, err := h.choose(n)
-		if err != nil {
-			return err
-		} else if s == nil {
-			continue
-		}
-		if s.Nemesis.OnDisk() || remakes(s) { // the old cluster lacks their disks, spares or images
-			end()
-		}
-		r, err := h.search(ctx, n, s, on)
-		if err != nil {
-			return err
-		}
-		// After any other verdict, a fault may have stayed behind.
-		if r == nil || r.Verdict != checker.Valid && r.Verdict != checker.Vacuous || lingers(s) {
-			end()
-		}
-	}
-	return nil
-}
-
-func lastOfGroup(n int) int { return (n + groupSize - 1) / groupSize * groupSize }
-
-// clusters begins the names of the folders of clusters that several runs use.
-const clusters = "cluster-"
-
-// search plays a run of the search and records it. The result is nil if there is no verdict. If
-// that happens again and again, it is an error.
-func (h *hunt) search(ctx context.Context, n int, s *scenario.Scenario, on *reuse) (*checker.Result, error) {
-	const mostFailures = 5
-	earlier, began := on.runs, time.Now()
-	r, err := h.once(ctx, s, h.runDir(n), on)
-	h.ahead.Add(int64(time.Since(began)))
-	if ended(ctx) && !troubled(r) {
-		h.update(func() { h.state.Cut = n })
-		return nil, nil
-	}
-	if errors.Is(err, cluster.ErrNoVolume) && len(h.kinds) > 0 {
-		if !h.diskless.Swap(true) {
-			h.o.Say("the hunt goes on without faults of disks, because a node has no volume in the compose file")
-		}
-		return nil, os.RemoveAll(h.runDir(n))
-	}
-	failures := 0
-	h.locked(func() {
-		h.state.noteWaste(n, s, r, err)
-		if err != nil {
-			failures = h.failures + 1
-		} else {
-			h.learn(s, r)
-			h.state.Learned.Moments.learn(history.RunDir(h.runDir(n)))
-			if timesFailovers(s) {
-				h.o.Say("run %d: %s", n, h.state.Learned.Leader.learn(history.RunDir(h.runDir(n))))
-			}
-		}
-		h.failures = failures
-	})
-	if failures >= mostFailures {
-		return nil, fmt.Errorf("%d runs in a row had no verdict; the last one: %w", mostFailures, err)
-	} else if err != nil {
-		h.o.Say("! run %d has no verdict: %v", n, err)
-	}
-	h.judged(n, earlier, r)
-	return r, nil
-}
-
-// playAgain plays a scenario for the examiner.
-func (h *hunt) playAgain(ctx context.Context, s *scenario.Scenario, dir string) (*checker.Result, error) {
-	began := time.Now()
-	r, err := h.once(ctx, s, dir, nil)
-	h.ahead.Add(-int64(time.Since(began)))
-	return r, err
-}
-
 // once plays a scenario.
 func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
 	h.playing.Store(dir, time.Now())
@@ -304,38 +213,7 @@ func troubled(r *checker.Result) bool {
 	return r != nil && (r.Verdict == checker.Invalid || len(r.Incidents) > 0)
 }
 
-// begin returns the number of the next run: of a group that had to stop, or else of a new one. The
-// runs of a group differ in kind, so none of them may be left out.
-func (h *hunt) begin() (first int) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if len(h.stopped) > 0 {
-		first, h.stopped = h.stopped[0], h.stopped[1:]
-	} else {
-		first = h.state.Runs + 1
-		h.state.Runs = lastOfGroup(first)
-	}
-	for n := first; n <= lastOfGroup(first); n++ {
-		h.running[n] = true
-	}
-	return first
-}
-
-// over stops a group before its next run. Until then all its runs keep their directories: a later
-// one may need them to explain its finding.
-func (h *hunt) over(first, next int) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for n := first; n <= lastOfGroup(first); n++ {
-		delete(h.running, n)
-	}
-	if next <= lastOfGroup(first) {
-		h.stopped = append(h.stopped, next)
-	}
-	return h.tidy()
-}
-
-func (h *hunt) findings() findings      { return findings{h.space, h.state, &h.o} }
+func (h *hunt) findings() findings      { return findings{h.Space, h.state, &h.o} }
 func (h *hunt) path(name string) string { return h.findings().path(name) }
 func (h *hunt) runDir(n int) string     { return h.findings().runDir(n) }
 
@@ -350,6 +228,7 @@ func (h *hunt) update(change func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	change()
+	h.state.countFindings()
 	h.state.Spent = h.spent + time.Since(h.began)
 	if err := errors.Join(h.state.save(h.o.Dir), h.writePage()); err != nil {
 		h.o.Say("! %v", err)

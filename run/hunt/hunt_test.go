@@ -24,6 +24,7 @@ import (
 	"schism/history"
 	"schism/internal/testenv"
 	"schism/nemesis"
+	"schism/run/hunt/internal/draw"
 	"schism/run/internal/memory"
 	"schism/scenario"
 )
@@ -42,20 +43,22 @@ workload: {keys: 7}
 vary: {cluster.options.snapshot-entries: [1, 1000]}
 `
 
-// few returns the space of the store with only three kinds of fault, so that tests find its bug
+// few returns the space of a scenario with only a few kinds of fault, so that tests find its bug
 // soon.
-func few(t *testing.T) *space {
-	s := surveyed(t, store)
-	s.ofDisks = nil
-	s.kinds = slices.DeleteFunc(s.kinds, func(k nemesis.Kind) bool {
-		return !slices.Contains([]string{"kill", "partition", "pause"}, k.Name)
-	})
-	return s
+func few(t *testing.T, text string, kinds ...string) *draw.Space {
+	return surveyOf(t, Base{Text: []byte(text), Without: allBut(kinds...)})
 }
 
-func surveyed(t *testing.T, text string, set ...string) *space {
+func allBut(kinds ...string) []string {
+	return slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool { return slices.Contains(kinds, kind) })
+}
+
+func surveyed(t *testing.T, text string) *draw.Space { return surveyOf(t, Base{Text: []byte(text)}) }
+
+func surveyOf(t *testing.T, b Base) *draw.Space {
 	t.Helper()
-	s, err := survey(Base{Path: "store.yaml", Text: []byte(text), Set: set, Runtime: process.Runtime{}})
+	b.Path, b.Runtime = "store.yaml", process.Runtime{}
+	s, err := draw.Survey(b)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,8 +158,7 @@ func options(t *testing.T, jobs int) Options {
 
 // A hunt finds a bug and shrinks its scenario. After an interrupt, it goes on with what it knows.
 func TestHunt_FindsAndShrinks(t *testing.T) {
-	in := few(t)
-	in.kinds = slices.DeleteFunc(in.kinds, func(k nemesis.Kind) bool { return k.Name == "pause" })
+	in := few(t, store, "kill", "partition")
 	synctest.Test(t, func(t *testing.T) {
 		o, play := options(t, 2), lasting(time.Second, play)
 		slowSearch := func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
@@ -165,7 +167,7 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 			}
 			return play(ctx, s, dir, on)
 		}
-		until(t, &hunt{space: in, o: o, play: slowSearch}, &State{For: 10 * time.Hour, Seed: 1}, func(s State) bool {
+		until(t, &hunt{Space: in, o: o, play: slowSearch}, &State{For: 10 * time.Hour, Seed: 1}, func(s State) bool {
 			return len(s.Findings) > 0 && len(s.Findings[0].Rejected) > 0
 		})
 		state, err := LoadState(o.Dir)
@@ -181,7 +183,7 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 				t.Error("the hunt has counted again")
 			}
 		}
-		until(t, &hunt{space: in, o: o, play: slowSearch}, state, func(State) bool {
+		until(t, &hunt{Space: in, o: o, play: slowSearch}, state, func(State) bool {
 			if len(f.Rejected) > 1 && f.Rejected[0] == f.Rejected[1] {
 				t.Errorf("the hunt has tried %+v again", f.Rejected[0])
 			}
@@ -200,10 +202,10 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 
 // If the smallest scenario fails no more, the hunt hands back the first one.
 func TestHunt_ShrunkTooFar(t *testing.T) {
-	in := few(t)
+	in := few(t, store, "kill", "partition", "pause")
 	synctest.Test(t, func(t *testing.T) {
 		state := &State{For: 10 * time.Hour, Seed: 1}
-		h := &hunt{space: in, o: options(t, 2)}
+		h := &hunt{Space: in, o: options(t, 2)}
 		h.play = lasting(time.Second, buggy(func(s *scenario.Scenario, kind, _ string) (anomaly string) {
 			h.locked(func() { // a busy machine helps until the count begins
 				busy := len(state.Findings) == 0 || state.Findings[0].Stage < counting
@@ -271,10 +273,8 @@ func TestHunt_NoVolume(t *testing.T) {
 		return &checker.Result{Verdict: checker.Valid}, nil
 	}
 	o := Options{Dir: t.TempDir(), Jobs: 1, MaxDisk: 1 << 30, Say: t.Logf}
-	h := &hunt{space: surveyed(t, store), o: o, play: play}
-	if len(h.ofDisks) == 0 {
-		testenv.Need(t, "fuse", errors.New("this machine has no disks that can fail"))
-	}
+	h := &hunt{Space: surveyed(t, store), o: o, play: play}
+	testenv.Need(t, "fuse", h.Runtime.Lacks("power-loss"))
 	if err := h.run(ctx, &State{For: time.Hour, Seed: 1}); err != nil || refused != 1 {
 		t.Errorf("%d runs were refused, want 1; error: %v", refused, err)
 	}
@@ -291,7 +291,7 @@ name: memory
 cluster: {runtime: process, system: memory, nodes: 3, options: {defects: [stale-reads]}}
 workload: {name: register, clients: 3, keys: 1, rate: 40/s, watchers: false, mix: {read: 1, write: 1}}
 `,
-			Without: slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool { return kind == "partition" }),
+			Without: allBut("partition"),
 			For:     30 * time.Minute, Seed: 1,
 		}
 		o, found := options(t, 2), new(atomic.Bool)
@@ -327,58 +327,4 @@ workload: {name: register, clients: 3, keys: 1, rate: 40/s, watchers: false, mix
 			t.Errorf("%s has no report", f.Name)
 		}
 	})
-}
-
-// The values that the scenario has stay, and the settings below vary do vary.
-func TestDraw(t *testing.T) {
-	s := surveyed(t, store, "workload.name=register")
-	snapshots, kinds := make(map[string]bool), make(map[string]bool)
-	for n := range 30 {
-		one, err := s.draw(1, n)
-		if err != nil {
-			t.Fatal(err)
-		}
-		again, err := s.draw(1, n)
-		if err != nil {
-			t.Fatal(err)
-		}
-		text, err := one.Encode()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if same, err := again.Encode(); err != nil || !bytes.Equal(text, same) {
-			t.Fatalf("run %d differs the second time: %v", n, err)
-		}
-		if one.Workload.Keys != 7 || one.Workload.Name != "register" {
-			t.Errorf("run %d has %d keys and the workload %s", n, one.Workload.Keys, one.Workload.Name)
-		}
-		snapshots[one.Choice["cluster.options.snapshot-entries"]] = true
-		for _, kind := range faults(one) {
-			kinds[kind] = true
-		}
-	}
-	if len(snapshots) != 2 || len(kinds) < 10 {
-		t.Errorf("30 runs have %d snapshot settings and %d kinds of fault, want 2 and at least 10", len(snapshots),
-			len(kinds))
-	}
-}
-
-// A system that does not say who leads gets faults that need no leader.
-func TestSurvey_WithoutLeader(t *testing.T) {
-	const text = `
-name: own
-cluster: {binary: /bin/sleep, nodes: 3, ports: [client], command: "sleep 60"}
-client: {driver: etcd}
-`
-	s := surveyed(t, text)
-	if s.leads || slices.Contains(s.selectors, nemesis.Leader) {
-		t.Errorf("the hunt would use the selectors %v", s.selectors)
-	}
-	if _, err := s.draw(1, 1); err != nil {
-		t.Error(err)
-	}
-	_, err := survey(Base{Path: "own.yaml", Text: []byte(text), Runtime: process.Runtime{}, Without: []string{"kil"}})
-	if err == nil || !strings.Contains(err.Error(), "kill") {
-		t.Errorf("--without kil: %v", err)
-	}
 }

@@ -15,7 +15,7 @@ func TestHunt_FillsTheMachine(t *testing.T) {
 	in := fixed(t)
 	for needs, want := range map[float64]int{0.4: 2, 0.25: 3, 0.01: 8} {
 		synctest.Test(t, func(t *testing.T) {
-			h, running, most := &hunt{space: in, o: options(t, 2)}, 0, 0
+			h, running, most := &hunt{Space: in, o: options(t, 2)}, 0, 0
 			h.o.UseIdle = true
 			h.room = func() (idle float64) {
 				h.locked(func() { idle = 1 - needs*float64(running) })

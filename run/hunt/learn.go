@@ -12,6 +12,7 @@ import (
 	"schism/history"
 	"schism/nemesis"
 	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/draw"
 	"schism/scenario"
 )
 
@@ -31,9 +32,11 @@ type experience struct {
 	Used   map[string]int `json:"used,omitempty"`
 	InVain map[string]int `json:"in_vain,omitempty"`
 	// Moments are the kinds of lines and calls that its runs have shown.
-	Moments moments `json:"moments,omitempty"`
+	Moments draw.Moments `json:"moments,omitempty"`
 	// Leader is what happens when the leader fails.
-	Leader leadership `json:"leader,omitzero"`
+	Leader draw.Leadership `json:"leader,omitzero"`
+	// Turns says which recipes come next.
+	Turns draw.Turns `json:"turns,omitempty"`
 }
 
 const (
@@ -105,31 +108,6 @@ func (l *experience) seldomUsed() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.InVain)), func(name string) bool { return !l.futile(name) })
 }
 
-// choose returns the scenario of the nth run: a random one that suits what the hunt has learned. It
-// is nil if the run is left out.
-func (h *hunt) choose(n int) (*scenario.Scenario, error) {
-	random := rand.New(rand.NewPCG(h.state.Seed+2, uint64(n)))
-	var l lessons
-	var futile []string
-	h.locked(func() {
-		learned := &h.state.Learned
-		if random.IntN(seldom) > 0 {
-			futile = learned.seldomUsed()
-		}
-		l = lessons{start: learned.Startup, set: h.eased(learned.Ease), without: append(h.avoided(random), futile...)}
-		l.moments, l.slower, l.leader, l.lot = learned.Moments.due(), learned.Slower, learned.Leader, h.nextLot
-		// The other jobs do not wait for this run.
-		l.timing = n%(groupSize*max(1, h.o.Jobs)) == 1 && !l.leader.Known && l.leader.Tries < mostTries
-	})
-	s, err := h.drawWith(l, h.state.Seed, n)
-	if err != nil || slices.Contains(futile, s.Workload.Name) && h.chooses("workload.name") {
-		return nil, err
-	}
-	s.Expect.Allow = h.state.Ignore
-	h.locked(func() { h.state.Learned.Moments.plan(s) })
-	return s, nil
-}
-
 // avoided returns kinds of faults without which known findings do not show. The more runs a finding
 // takes, the more often it is avoided. But a third of the runs keep its faults for other causes.
 func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
@@ -143,7 +121,7 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 		if len(needs) == 0 || random.Float64() >= min(2.0/3, 4*float64(len(f.Runs))/float64(runs)) {
 			continue
 		}
-		need := pick(random, needs)
+		need := needs[random.IntN(len(needs))]
 		for _, kind := range nemesis.Kinds() { // without a power loss, kills remain possible
 			if kind.Form.Text != "" && kind.Traits.Includes != "" && slices.Contains(needs, kind.Name) {
 				need = kind.Name
@@ -152,7 +130,7 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 		more := append(slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
 			return !slices.Contains(causes.Effects(kind), need)
 		}), kinds...)
-		if slices.ContainsFunc(h.kinds, func(k nemesis.Kind) bool { return !slices.Contains(more, k.Name) }) {
+		if slices.ContainsFunc(h.Faults(), func(k nemesis.Kind) bool { return !slices.Contains(more, k.Name) }) {
 			kinds = more
 		}
 	}
@@ -168,6 +146,6 @@ func (h *hunt) eased(times int) []string {
 	}
 	return slices.DeleteFunc(set, func(setting string) bool {
 		path, _, _ := strings.Cut(setting, "=")
-		return times == 0 || !h.chooses(path) || slices.Contains(h.varied, path)
+		return times == 0 || !h.Chooses(path) || h.Varies(path)
 	})
 }

@@ -20,12 +20,12 @@ import (
 
 // No cas succeeds while many clients share a key, and a pause has no effect.
 func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
-	h := &hunt{space: fixed(t), o: options(t, 1), state: &State{Seed: 1, Verdicts: make(map[string]int)}}
-	h.open = []dimension{{"workload.clients", oneOf("10", "60")}, {"workload.keys", oneOf("1", "3")}}
+	in := few(t, "name: store\ncluster: {nodes: 3}\nworkload: {name: register}", "kill", "partition", "pause")
+	h := &hunt{Space: in, o: options(t, 1), state: &State{Seed: 1, Verdicts: make(map[string]int)}}
 	const runs = 100
 	var why []string
 	for n := 1; n <= runs; n++ {
-		s, err := h.choose(n)
+		s, err := h.choose(t.Context(), n)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -33,12 +33,12 @@ func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
 		switch {
 		case s.Workload.Clients > 5*s.Workload.Keys:
 			r.Worth = []checker.Worth{{Code: checker.CodeNoSuccess}}
-		case slices.Contains(faults(s), "pause"):
+		case slices.Contains(faults(s.Scenario), "pause"):
 			r.Worth = []checker.Worth{{Fault: "pause"}}
 		default:
 			r.Verdict = checker.Valid
 		}
-		if h.learn(s, r); r.Verdict == checker.Vacuous {
+		if h.learn(s.Scenario, r); r.Verdict == checker.Vacuous {
 			why = append(why, whyVacuous(r))
 		}
 	}
@@ -52,7 +52,7 @@ func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
 func TestHunt_RunDoesNotEnd(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {
-		h, said := &hunt{space: in, o: options(t, 1)}, ""
+		h, said := &hunt{Space: in, o: options(t, 1)}, ""
 		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }
 		h.play = func(ctx context.Context, _ *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
 			run, err := history.MakeRunDir(dir)
@@ -97,7 +97,7 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 `
 	in := surveyed(t, text)
 	synctest.Test(t, func(t *testing.T) {
-		h := &hunt{space: in, o: options(t, 1), state: &State{Seed: 1}}
+		h := &hunt{Space: in, o: options(t, 1), state: &State{Seed: 1}}
 		h.o.Run.Binary = "unused"
 		on := &reuse{dir: h.path("cluster")}
 		on.instead = func(ctx context.Context, r cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
@@ -114,7 +114,7 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 				t.Errorf("%s: %v, %+v", fault, err, r)
 			}
 		}
-		next, err := h.choose(1)
+		next, err := h.choose(t.Context(), 1)
 		if err = errors.Join(err, on.end(t.Context())); err != nil {
 			t.Fatal(err)
 		}
@@ -126,17 +126,17 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 
 // The wait for a recovery grows if the system came back only after it, and not if it never did.
 func TestHunt_SlowRecovery(t *testing.T) {
-	h := &hunt{space: fixed(t), o: options(t, 1), state: &State{Seed: 1}}
+	h := &hunt{Space: fixed(t), o: options(t, 1), state: &State{Seed: 1}}
 	late := []checker.Worth{{Code: history.CodeLateRecovery}}
 	var waits []time.Duration
 	for _, verdict := range []checker.Verdict{checker.Invalid, checker.Vacuous, checker.Valid} {
-		s, err := h.choose(1)
+		s, err := h.choose(t.Context(), 1)
 		if err != nil {
 			t.Fatal(err)
 		}
 		steps := s.Nemesis[0].Steps
 		waits = append(waits, steps[len(steps)-1].For-s.Workload.Timeout)
-		h.learn(s, &checker.Result{Verdict: verdict, Worth: late})
+		h.learn(s.Scenario, &checker.Result{Verdict: verdict, Worth: late})
 	}
 	if want := []time.Duration{4 * time.Second, 4 * time.Second, 8 * time.Second}; !slices.Equal(waits, want) {
 		t.Errorf("the runs wait %v, want %v", waits, want)

@@ -23,14 +23,15 @@ const mostLinks = 5
 
 // writePage writes index.html, with all findings so far.
 func (h *hunt) writePage() error {
-	page := report.Hunt{Title: h.name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
+	page := report.Hunt{Title: h.Name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
 		Doubt: h.state.Doubt(), Advice: h.state.Advice(), Undecided: h.reports("run", h.state.Undecided),
-		Moments: h.state.Learned.Moments.rows()}
+		Moments: h.state.Learned.Moments.Rows(), Recipes: h.accounts()}
 	for i, f := range h.state.Ranked() {
 		text, _ := os.ReadFile(h.findings().file(f)) // the hunt has said so if there is none
 		control, _ := os.ReadFile(h.findings().controlFile(f))
 		row := report.HuntFinding{Anomaly: f.Anomalies[0], Message: f.Message, Others: f.Messages()[1:],
-			Often: h.state.Status(f), Text: string(text), Control: string(control), Drawing: h.draw(f, i)}
+			Often: h.state.Status(f), Recipe: f.Recipe,
+			Text: string(text), Control: string(control), Drawing: h.drawingOf(f, i)}
 		if dir := history.RunDir(h.path(f.Name)); exists(dir.Report()) {
 			row.Reports = append(row.Reports, report.HuntReport{Name: "the smallest scenario", Page: f.Name + "/report.html"})
 		}
@@ -50,9 +51,9 @@ type drawing struct {
 	*report.Drawing
 }
 
-// draw returns the drawing of a finding: that of its smallest scenario, or else of its first run.
-// It is nil if all its runs are gone.
-func (h *hunt) draw(f *Finding, number int) *report.Drawing {
+// drawingOf returns the drawing of a finding: that of its smallest scenario, or else of its first
+// run. It is nil if all its runs are gone.
+func (h *hunt) drawingOf(f *Finding, number int) *report.Drawing {
 	dirs := []history.RunDir{history.RunDir(h.path(f.Name))}
 	for _, n := range f.Runs {
 		dirs = append(dirs, history.RunDir(h.runDir(n)))

@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/history"
 	"schism/internal/logline"
+	"schism/run/hunt/internal/draw"
 )
 
 // sayProgress says every minute what the hunt is doing, until ctx ends.
@@ -54,14 +55,14 @@ func (h *hunt) slowest() (lines []string) {
 // clients all wait for it, and none meets the next one.
 func (h *hunt) sayFixed() {
 	const few = 3 // for each node
-	s, err := h.parse(0)
-	if err == nil && !h.chooses("workload.clients") && s.Workload.Clients <= few*len(s.Nodes()) {
+	s, err := h.Parse()
+	if err == nil && !h.Chooses("workload.clients") && s.Workload.Clients <= few*len(s.Nodes()) {
 		h.o.Say("the scenario allows only %s, who may miss short anomalies; without workload.clients, the hunt tries "+
 			"up to 60", checker.ShowCount(s.Workload.Clients, "client"))
 	}
 	const nodes = "cluster.nodes"
-	_, noFive := h.parse(0, nodes+"=5")
-	if err == nil && noFive == nil && !h.chooses(nodes) && len(s.Nodes()) == fewestNodes {
+	_, noFive := h.Parse(nodes + "=5")
+	if err == nil && noFive == nil && !h.Chooses(nodes) && len(s.Nodes()) == draw.FewestNodes {
 		h.o.Say("some bugs need five nodes; without %s, the hunt tries three and five", nodes)
 	}
 }

@@ -16,12 +16,12 @@ import (
 
 // seenIn returns a hunt whose search has run a sequence of faults for each run.
 func seenIn(t *testing.T, system player, sequences ...string) *hunt {
-	h := &hunt{space: fixed(t), o: options(t, 2), play: system}
+	h := &hunt{Space: fixed(t), o: options(t, 2), play: system}
 	if err := h.load(t.Context(), new(State)); err != nil {
 		t.Fatal(err)
 	}
 	for i, steps := range sequences {
-		s, err := h.parse(0, "workload.retry=none", fmt.Sprintf("nemesis=[{at: 1s, sequence: [%s]}]", steps))
+		s, err := h.Parse("workload.retry=none", fmt.Sprintf("nemesis=[{at: 1s, sequence: [%s]}]", steps))
 		if err != nil {
 			t.Fatal(err)
 		}

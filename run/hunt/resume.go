@@ -22,7 +22,7 @@ func (h *hunt) load(ctx context.Context, state *State) error {
 			return fmt.Errorf("--ignore %s: there is no such anomaly: %s", name, strictyaml.DidYouMean(name, known))
 		}
 	}
-	h.state, h.began, h.spent, h.running = state, time.Now(), state.Spent, make(map[int]bool)
+	h.state, h.began, h.spent, h.running = state, time.Now(), state.Spent, make(map[int]string)
 	h.jobs = newJobs(h.o.Jobs)
 	h.examiner = examiner{findings: h.findings(), host: h, jobs: h.jobs}
 	state.Format = format

@@ -98,17 +98,26 @@ func (r *reuse) stopStamps() (err error) {
 	return err
 }
 
-// lingers reports whether a scenario has a fault of disks or clocks. Such a fault can make a node
-// exit much later. The history of the next run would not show the cause, so the cluster must go.
-func lingers(s *scenario.Scenario) bool {
-	return s.Nemesis.OnDisk() || remakes(s) || slices.ContainsFunc(faults(s), func(name string) bool {
-		kind, _ := nemesis.Find(name)
-		return kind.Traits.Lingers
+// needsNewCluster reports whether a scenario may need disks, spares, images or a control port that
+// the cluster of another run lacks. That is so for all faults which only a recipe can name.
+func needsNewCluster(s *scenario.Scenario) bool {
+	return s.Nemesis.OnDisk() || hasKind(s, func(k nemesis.Kind) bool {
+		return k.Form.Text == "" || k.Form.Class == nemesis.Changes
 	})
 }
 
-// remakes reports whether a scenario changes the members or their versions.
-func remakes(s *scenario.Scenario) bool { return s.Nemesis.ChangesMembers() || s.Nemesis.Upgrades() }
+// lingers reports whether a scenario has a fault that can make a node exit much later, such as one
+// of disks or clocks. The history of the next run would not show the cause, so the cluster must go.
+func lingers(s *scenario.Scenario) bool {
+	return needsNewCluster(s) || hasKind(s, func(k nemesis.Kind) bool { return k.Traits.Lingers })
+}
+
+func hasKind(s *scenario.Scenario, is func(nemesis.Kind) bool) bool {
+	return slices.ContainsFunc(causes.Faults(s), func(name string) bool {
+		kind, _ := nemesis.Find(name)
+		return is(kind)
+	})
+}
 
 func (r *reuse) sizes() (map[string]int64, error) {
 	seen := make(map[string]int64)

@@ -136,7 +136,7 @@ func TestHunt_EarlierRuns(t *testing.T) {
 	}
 	o := Options{Run: run.Options{Start: startSick}, Dir: t.TempDir(), Jobs: 1, MaxDisk: 1 << 30, StopOnAnomaly: true,
 		Say: t.Logf}
-	h, state := &hunt{space: surveyed(t, store), o: o, play: play}, &State{For: 10 * time.Minute, Seed: 1}
+	h, state := &hunt{Space: surveyed(t, store), o: o, play: play}, &State{For: 10 * time.Minute, Seed: 1}
 	if err := h.run(t.Context(), state); err != nil || len(state.Findings) != 1 {
 		t.Fatalf("findings %v, error %v", state.Findings, err)
 	}

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"schism/internal/lazy"
 	"schism/run"
 	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/draw"
 	"schism/run/hunt/internal/shrink"
 	"schism/scenario"
 )
@@ -25,7 +27,7 @@ func (fs findings) read(f *Finding) (*shrink.Candidate, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := scenario.Parse(fs.base.Path, text)
+	s, err := scenario.Parse(fs.Path, text)
 	return &shrink.Candidate{Scenario: s, Text: text[len(heading().Find(text)):]}, err
 }
 
@@ -46,13 +48,16 @@ func (fs findings) writeFirst(f *Finding) {
 	}
 }
 
-// write writes the scenario of a finding. Its steps keep all their names while its faults shrink.
+// write writes the scenario of a finding. Its steps keep all their names while its faults shrink,
+// and these say which recipe the finding comes from.
 func (fs findings) write(f *Finding, s *shrink.Candidate) (err error) {
 	text := s.Text
 	if f.Stage > shrinkingFaults {
 		if text, err = s.WithoutUnusedNames(); err != nil {
 			return err
 		}
+	} else if seen := fs.state.Seen[f.Runs[0]]; seen != nil {
+		f.Recipe = cmp.Or(draw.LastRecipe(s.Scenario.Nemesis), seen.Recipe)
 	}
 	often := fmt.Sprintf("Run %d of a hunt found it. The hunt has not counted how often this file does.", f.Runs[0])
 	if counted := f.Anomalies[0]; f.Of > 0 {
@@ -90,18 +95,12 @@ func (fs findings) scenarioOf(n int, anomaly string) (*shrink.Candidate, error) 
 		}
 	}
 	// If a system does not say who leads, its roles often go with the names of its nodes.
-	return shrink.Struck(dir, proof, !fs.leads)
+	return shrink.Struck(dir, proof, !fs.Leads)
 }
 
 // traits returns what a cause may need of a scenario: the effects of its faults, and the paths of
 // the unusual settings that the hunt chose.
 func (fs findings) traits(s *shrink.Candidate) []string {
-	usual := func(path string) bool { return !causes.MayCause(path) || !fs.free(path) }
+	usual := func(path string) bool { return !causes.MayCause(path) || !fs.Free(path) }
 	return append(causes.Effects(faults(s.Scenario)...), slices.DeleteFunc(s.Unusual(), usual)...)
-}
-
-// free reports whether a setting comes from the hunt, and not from the user.
-func (fs findings) free(path string) bool {
-	given, err := fs.given()
-	return fs.chooses(path) || err == nil && !dimension{path: path}.decidedBy(given)
 }

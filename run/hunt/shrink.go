@@ -52,9 +52,9 @@ func (f *Finding) narrow(made Attempt) {
 //
 // Settings of the user stay. Without `fsync: always`, a system loses writes for another reason.
 func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candidate) error {
-	changes := now.SmallerSettings(e.free)
+	changes := now.SmallerSettings(e.Free)
 	if f.Stage == shrinkingFaults {
-		changes = now.FewerFaults(e.free)
+		changes = now.FewerFaults(e.Free)
 	}
 	for c := range changes {
 		if !slices.ContainsFunc(f.Rejected, attemptOf(c).includes) {
@@ -146,6 +146,3 @@ func (e *examiner) asOften(
 	}
 	return next, t, err
 }
-
-// fewestNodes is the size of the smallest cluster that survives the loss of a node.
-const fewestNodes = 3

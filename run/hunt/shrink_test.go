@@ -23,7 +23,7 @@ func TestNarrow(t *testing.T) {
 
 // Runs in which a node crashes with another error do not count, so the comment must not claim them.
 func TestWrite_Crash(t *testing.T) {
-	h := &hunt{o: options(t, 1)}
+	h := &hunt{o: options(t, 1), state: new(State)}
 	for words, want := range map[string]string{
 		"panic: no log":   "# 7 of 10 runs of this file found crashed-node with this error.\n",
 		"became follower": "# 7 of 10 runs of this file found crashed-node.\n",

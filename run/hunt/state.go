@@ -21,16 +21,21 @@ type State struct {
 	Set     []string `json:"set,omitempty"`
 	Without []string `json:"without,omitempty"`
 	With    []string `json:"with,omitempty"`
+	Only    []string `json:"only,omitempty"`   // the recipes that it uses; empty: all
 	Ignore  []string `json:"ignore,omitempty"` // anomalies that are no findings
 	Runtime string   `json:"runtime"`
 	Context string   `json:"context,omitempty"` // of kubectl
 	Seed    uint64   `json:"seed"`
+	// RecipeFiles has the user's own recipes: the texts of their files, by their paths.
+	RecipeFiles map[string]string `json:"recipe_files,omitempty"`
 
 	For      time.Duration  `json:"for"`
 	Spent    time.Duration  `json:"spent"`
 	Runs     int            `json:"runs"` // the number of the last run
 	Verdicts map[string]int `json:"verdicts"`
 	Findings []*Finding     `json:"findings"`
+	// Recipes has the account of each recipe that has had a run, by its name.
+	Recipes map[string]*Account `json:"recipes,omitempty"`
 	// Undecided are the runs with the verdict unknown, or without a verdict.
 	Undecided []int `json:"undecided,omitempty"`
 	// Bypassed is the first proof that the nodes go around a fault of links; empty: there is none.
@@ -57,6 +62,9 @@ type Finding struct {
 	Runs      []int             `json:"runs"`             // that found it; its scenario comes from the first
 	// LastWords are those of the nodes that crashed, if one of its anomalies is a crash.
 	LastWords []string `json:"last_words,omitempty"`
+	// Recipe has written the last fault of its scenario; without faults, it is that of its run. It may
+	// change while the faults shrink. It is empty if an earlier version made the finding.
+	Recipe string `json:"recipe,omitempty"`
 	// Earlier are the runs that had used the cluster of the first one. Their faults may be a cause.
 	Earlier []int `json:"earlier,omitempty"`
 	// After is the time of the hunt at which the first of them found it.

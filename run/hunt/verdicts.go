@@ -134,6 +134,7 @@ func message(r *checker.Result, name string) string {
 func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	seen := &sighting{Anomalies: h.state.news(r), Messages: make(map[string]string),
 		After: h.spent + time.Since(h.began), Took: took(r), LastWords: causes.LastWords(r)}
+	h.locked(func() { seen.Recipe = h.running[n] })
 	for _, name := range seen.Anomalies {
 		seen.Messages[name] = message(r, name)
 	}

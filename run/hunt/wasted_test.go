@@ -27,7 +27,7 @@ func TestHunt_TestedLittle(t *testing.T) {
 	for runs, little := range map[int]bool{3*wasted - 1: true, 3 * wasted: false} {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
-		h, said := &hunt{space: in, o: options(t, 1)}, ""
+		h, said := &hunt{Space: in, o: options(t, 1)}, ""
 		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }
 		h.play = func(_ context.Context, _ *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
 			n, _ := strconv.Atoi(filepath.Base(dir))

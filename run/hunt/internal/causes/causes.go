@@ -34,6 +34,7 @@ type Sighting struct {
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt
 	Took      time.Duration     `json:"took,omitempty"`       // the length of its history
+	Recipe    string            `json:"recipe,omitempty"`     // of the whole run
 	// Fixed runs have given a finding its scenario, and stay with it. The others move when the hunt
 	// learns what the findings need.
 	Fixed bool `json:"fixed,omitempty"`

@@ -1,0 +1,41 @@
+package draw
+
+import (
+	"strings"
+	"time"
+
+	"schism/history"
+	"schism/nemesis"
+	"schism/scenario"
+)
+
+// recipeOf returns the recipe that gave a step its name, or "". See episode.newName.
+func recipeOf(s step) string { return s.Name[:max(0, strings.LastIndexByte(s.Name, '-'))] }
+
+// LastRecipe returns the recipe that wrote the last fault of a schedule, or "" if no name tells.
+func LastRecipe(s nemesis.Schedule) (recipe string) {
+	s.Each(func(step *step) {
+		if step.Fault != nil {
+			recipe = recipeOf(*step)
+		}
+	})
+	return recipe
+}
+
+// TimeOfRecipes returns how long each recipe had in a run: from each of its faults that struck to
+// the next fault, or to the end.
+func TimeOfRecipes(s *scenario.Scenario, h *history.History) map[string]time.Duration {
+	recipes := make(map[string]string) // by the place of the step
+	for _, p := range s.Nemesis.Faults(s.Workload.Duration) {
+		recipes[p.Place()] = recipeOf(p.What)
+	}
+	times, struck := make(map[string]time.Duration), h.Struck()
+	for i, f := range struck {
+		next := h.End
+		if i+1 < len(struck) {
+			next = struck[i+1].Start
+		}
+		times[recipes[f.Resolved().Step]] += next - f.Start
+	}
+	return times
+}

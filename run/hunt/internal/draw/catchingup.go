@@ -1,0 +1,62 @@
+package draw
+
+import (
+	"time"
+
+	"schism/nemesis"
+)
+
+// largeValues lets a node fall behind by megabytes.
+func (e *episode) largeValues() steps {
+	e.propose("workload.rate", pick(e.random, "16/s", "80/s"))
+	e.pad(1 << 20)
+	return join(e.catchingUp(false), e.catchingUp(false))
+}
+
+// manyWrites lets a node fall behind by thousands of writes, to hundreds of keys.
+func (e *episode) manyWrites() steps {
+	if e.registers() {
+		e.propose("workload.keys", 500)
+		e.try("workload.write-once=10%")
+	}
+	return join(e.catchingUp(e.canRaiseLoad()), e.catchingUp(e.canRaiseLoad()))
+}
+
+// catchingUp takes a node out for long. When it is back, it or the leader fails several times, at
+// short intervals: some of them fall into the transfer of the data, or into the recovery from it.
+func (e *episode) catchingUp(burst bool) steps {
+	const strikes, behind = 3, 4 * time.Second
+	e = e.next(nemesis.One)
+	kind, ok := e.deposing()
+	if !ok {
+		return nil
+	}
+	// In a slow link, a cut is likely to catch a message on its way.
+	var slow step
+	var pace time.Duration
+	if e.can("delay", "partition") && e.chance(50) {
+		kind, pace = "partition", e.lag(unnoticed/2)
+		slow = e.fault(form("delay: {by: "+pace.String()+", links: $nodes<->rest}"), same)
+	}
+	absence := wait(max(behind, e.beats(failover)))
+	if burst {
+		absence = e.atRate(2000, absence)
+	}
+	round := during(e.fault(isolating(kind), same), absence)
+	for range strikes {
+		gap := pick[time.Duration](e.random, 0, 20, 50, 100, 200, 400, 800) * time.Millisecond
+		if slow.Fault == nil {
+			kind, _ = e.deposing()
+		}
+		nodes := e.leaderOr(same, 25)
+		gap += time.Duration(e.random.IntN(6)) * pace
+		if gap > 0 {
+			round = join(round, wait(gap))
+		}
+		round = join(round, lasting(e.fault(isolating(kind), nodes), e.beats(pick(e.random, unnoticed, 1))))
+	}
+	if slow.Fault != nil {
+		round = during(slow, round)
+	}
+	return join(round, e.recovery(1), e.rely())
+}

@@ -1,0 +1,157 @@
+package draw
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"schism/nemesis"
+)
+
+// changer writes changes of members and versions. These stay, so each must fit those before it.
+type changer struct {
+	*episode
+	members, spares int
+	doubtful        int    // members that a failure may have kept from joining
+	gone            steps  // whose nodes are removed
+	upgrade         string // the one of this run; empty: there is none
+	upgraded        int    // 0: no node is, 1: some are, 2: all are
+}
+
+// changes writes a few changes, each alone, inside a failure or around one. Then it tests what they
+// have left: a restart shows what the nodes have saved, and partitions which majority counts.
+func (e *episode) changes() (all steps) {
+	e.withoutExits()
+	if !slices.ContainsFunc(e.drawn, func(k nemesis.Kind) bool { return k.Form.Class == nemesis.Changes }) {
+		return e.lacks("the system cannot change its members or versions")
+	}
+	c := e.newChanger()
+	for range 2 + e.random.IntN(3) {
+		if change := c.next(); change.Fault != nil {
+			all = join(all, c.among(change), e.recovery(1))
+		}
+	}
+	if c.upgrade != "" && c.upgraded < 2 { // the old version has written what the new one must read
+		all = join(all, during(c.upgrading(nemesis.All, c.upgrade)), e.recovery(1))
+	}
+	if all == nil {
+		return nil
+	}
+	e.elects = e.elects && c.survivesLoss() // of two members, none can take over
+	var after []steps
+	if one, _ := e.nextEpisode(e.random.Uint64()); one != nil {
+		after = append(after, one)
+	}
+	if e.can("kill") {
+		after = append(after, lasting(e.strike("kill: %s", pick(e.random, "all", "all", "one")), 100*time.Millisecond))
+	}
+	if e.can("partition") && c.members > FewestNodes {
+		sides := "halves"
+		if e.aims() {
+			sides = "[[leader, one], rest]"
+		}
+		after = append(after, lasting(e.strike("partition: %s", sides), e.beats(2*failover)))
+	}
+	for _, i := range e.random.Perm(len(after)) {
+		all = join(all, after[i], e.recovery(1))
+	}
+	return all
+}
+
+func (e *episode) newChanger() *changer {
+	if e.can("add") && e.chance(67) {
+		e.propose("cluster.spares", 2)
+	}
+	nodes := len(e.base.Nodes())
+	if e.base.Workload.Clients < 2*nodes { // each node needs some
+		e.propose("workload.clients", 3*nodes)
+	}
+	spares := len(e.base.Layout().Spares)
+	c := &changer{episode: e, members: nodes - spares, spares: spares}
+	if names := slices.Sorted(maps.Keys(e.base.UpgradeNames())); len(names) > 0 && e.can("upgrade") {
+		c.upgrade = pick(e.random, names...)
+	}
+	return c
+}
+
+func (c *changer) survivesLoss() bool { return c.members-c.doubtful >= FewestNodes }
+
+// next returns a change that is possible now, or a step without a fault. A cluster keeps at least
+// two members.
+func (c *changer) next() step {
+	victim := c.leaderOr(nemesis.One, 60)
+	var options []func() step
+	offer := func(possible bool, weight int, write func() step) {
+		if possible {
+			options = append(options, slices.Repeat([]func() step{write}, weight)...)
+		}
+	}
+	offer(c.can("add") && c.spares > 0, 4, func() step {
+		c.members, c.spares = c.members+1, c.spares-1
+		return c.strike("add: one")
+	})
+	offer(c.can("add") && len(c.gone) > 0, 3, func() step {
+		removal := c.gone[0]
+		c.members, c.gone = c.members+1, c.gone[1:]
+		return c.strike("add: %s", nodesOf(removal))
+	})
+	offer(c.can("remove") && c.survivesLoss(), 2, func() step {
+		removal := c.strike("remove: %s", victim)
+		c.members--
+		if c.spares == 0 { // else `add: one` may take this node
+			c.gone = append(c.gone, removal)
+		}
+		return removal
+	})
+	offer(c.can("replace") && c.survivesLoss(), 2, func() step { return c.strike("replace: %s", victim) })
+	offer(c.upgrade != "" && c.upgraded < 2, 3, func() step {
+		return c.upgrading(pick(c.random, victim, nemesis.Majority, nemesis.All), c.upgrade)
+	})
+	offer(c.upgraded > 0 && c.base.UpgradeNames()[c.upgrade], 2, func() step {
+		return c.upgrading(nemesis.All, nemesis.Original)
+	})
+	if len(options) == 0 {
+		return step{}
+	}
+	return pick(c.random, options...)()
+}
+
+func (c *changer) upgrading(nodes nemesis.Selector, to string) step {
+	switch {
+	case to == nemesis.Original:
+		c.upgraded = 0
+	case nodes == nemesis.All:
+		c.upgraded = 2
+	default:
+		c.upgraded = 1
+	}
+	return c.strike("upgrade: {at: %s, to: %q, at-once: %v}", nodes, to, nodes == nemesis.All && c.chance(25))
+}
+
+// among writes a change alone, during a failure of one node, or with a failure in its middle.
+func (c *changer) among(change step) steps {
+	kind, ok := c.deposing()
+	if kind == "pause" && c.can("kill") { // the change may stop or start the frozen node
+		kind = "kill"
+	}
+	victim := c.leaderOr(nemesis.One, 60)
+	if !ok || c.chance(25) {
+		return during(change)
+	}
+	inside := c.survivesLoss() && c.chance(50)
+	if joins := change.Fault.Kind(); inside && (joins == "add" || joins == "replace") {
+		c.doubtful++
+	}
+	switch {
+	case inside && c.chance(60): // the node may learn of the change only from a snapshot
+		return during(c.fault(isolating(kind), c.follower()), during(change), c.fallingBehind())
+	case inside:
+		return during(c.fault(isolating(kind), victim), c.wait(unnoticed, failover), during(change))
+	}
+	gap := c.beats(pick(c.random, 0, 0, 1.0/30, 1.0/10, unnoticed, 1))
+	failure := c.forAWhile(c.fault(isolating(kind), victim))
+	if gap == 0 {
+		return during(change, failure)
+	}
+	return during(change, wait(gap), failure)
+}

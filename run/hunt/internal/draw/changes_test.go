@@ -1,0 +1,63 @@
+package draw
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/nemesis"
+	"schism/run/internal/census"
+)
+
+// A hunt uses each change that its scenario allows, also inside failures and around them.
+func TestDraw_Changes(t *testing.T) {
+	for set, wantBack := range map[string]bool{"{options: {reads: lease}}": false,
+		"{options: {reads: lease}, reversible: true}": true} {
+		s := surveyed(t, store, "cluster.upgrades={next: "+set+"}")
+		var seen []string
+		for n := 1; n <= 25; n++ {
+			one := byRecipe(t, s, "changes", Lessons{}, n)
+			one.Nemesis.Each(func(step *nemesis.Step) {
+				for _, inner := range step.Meanwhile {
+					if _, is := inner.Fault.(*nemesis.Change); is {
+						seen = append(seen, "inside")
+					}
+				}
+				switch f := step.Fault.(type) {
+				case *nemesis.Change:
+					seen = append(seen, f.Kind(), map[bool]string{true: "around"}[len(step.Meanwhile) > 0])
+				case *nemesis.Upgrade:
+					seen = append(seen, f.To)
+				}
+			})
+		}
+		for _, want := range []string{"add", "remove", "replace", "next", "inside", "around"} {
+			if !slices.Contains(seen, want) {
+				t.Errorf("%s: no run has %q", set, want)
+			}
+		}
+		if slices.Contains(seen, nemesis.Original) != wantBack {
+			t.Errorf("%s: a run goes back: %v", set, !wantBack)
+		}
+	}
+}
+
+// Changes of the members must not take all the runs that strike at moments.
+func TestChanges_LeaveMoments(t *testing.T) {
+	due := Moments{{Kind: census.Kind{Line: "elected", Causes: []census.Cause{{}}}}}
+	got := recipesIn(firstRuns(t, surveyed(t, store, "cluster.spares=2"), Lessons{Moments: due}, GroupSize))
+	if !strings.Contains(got, "at-moments") || !strings.Contains(got, "changes") {
+		t.Errorf("the first group has the recipes %s", got)
+	}
+}
+
+// Two members cannot elect a leader if one fails, and a single one has no links.
+func TestChanges_TwoMembers(t *testing.T) {
+	s := surveyOf(t, Base{Text: []byte(store), Set: []string{"cluster.nodes=3"}, Without: []string{"add", "replace"}})
+	for n := 1; n <= 10; n++ {
+		text, _ := byRecipe(t, s, "changes", Lessons{}, n).Encode()
+		if strings.Count(string(text), "remove:") != 1 || strings.Contains(string(text), "leader changed") {
+			t.Fatalf("want one removal, and no wait for another leader:\n%s", text)
+		}
+	}
+}

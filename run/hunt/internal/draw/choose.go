@@ -1,0 +1,185 @@
+package draw
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"schism/nemesis"
+	"schism/scenario"
+)
+
+// Run is the scenario of one run, and the recipe that wrote it.
+type Run struct {
+	*scenario.Scenario
+	Recipe *Recipe
+}
+
+// ErrUnfit means that a recipe does not apply to a system or a run. Any other error is a bug.
+var ErrUnfit = errors.New("does not apply")
+
+// errRefused is the kind of ErrUnfit in which the scenario rejects the steps. A ring needs four
+// nodes, for example.
+var errRefused = fmt.Errorf("%w: the scenario refuses its steps", ErrUnfit)
+
+func unfit(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", ErrUnfit, fmt.Sprintf(format, args...))
+}
+
+// reason returns why a recipe does not apply.
+func reason(err error) string { return strings.TrimPrefix(err.Error(), ErrUnfit.Error()+": ") }
+
+// Turn is where a recipe stands in the rotation.
+type Turn struct {
+	// Due grows by the inverse of its weight with each turn. The recipe with the lowest one is next.
+	Due float64 `json:"due"`
+	// Unfit says why it did not apply in its last turn; empty: it did.
+	Unfit string `json:"unfit,omitempty"`
+}
+
+// Turns has the turns by the names of the recipes. A hunt on a slow system has only a few dozen
+// episodes, and a random choice would leave some recipes out.
+type Turns map[string]Turn
+
+// Draw returns the nth run of a hunt, and advances l.Turns. All runs of a group have the same
+// cluster. The last of them has a theme, so a hunt begins with quick runs, and a theme costs no
+// cluster. The error is ErrUnfit if no recipe applies to this run.
+func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
+	d, err := s.newDraft(l, seed, n)
+	if err != nil {
+		return Run{}, err
+	}
+	scopes := []Scope{Opening, Quick, Theme}
+	if n%GroupSize == 0 {
+		scopes = []Scope{Opening, Theme, Quick}
+	}
+	for _, scope := range scopes {
+		run.Recipe, err = d.writer().choose(scope, func(r *Recipe) (err error) {
+			run.Scenario, err = d.wholeRun(r)
+			return err
+		})
+		if !errors.Is(err, ErrUnfit) {
+			break
+		}
+	}
+	return run, err
+}
+
+// choose gives the recipes of a scope their turns, and returns the first that applies. write tries
+// one of them.
+func (w *writer) choose(scope Scope, write func(*Recipe) error) (*Recipe, error) {
+	turns := w.lessons.Turns
+	recipes := slices.DeleteFunc(slices.Clone(w.recipes), func(r *Recipe) bool { return r.Scope != scope })
+	for _, r := range recipes {
+		if _, known := turns[r.Name]; !known {
+			turns[r.Name] = Turn{Due: w.firstTurn(r)}
+		}
+	}
+	slices.SortStableFunc(recipes, func(a, b *Recipe) int { return cmp.Compare(turns[a.Name].Due, turns[b.Name].Due) })
+	for i, r := range recipes {
+		now, err := turns[r.Name].Due, redraw(r, write)
+		next := Turn{Due: now + 1/w.weight(r)}
+		if errors.Is(err, ErrUnfit) {
+			next.Unfit = reason(err)
+			turns[r.Name] = next
+			continue
+		}
+		turns[r.Name] = next
+		for _, skipped := range recipes[:i] { // else it would take many turns in a row once it applies
+			turns[skipped.Name] = Turn{max(turns[skipped.Name].Due, now), turns[skipped.Name].Unfit}
+		}
+		return r, err
+	}
+	return nil, unfit("none of its %ss does", scope)
+}
+
+func (w *writer) weight(r *Recipe) float64 {
+	if r.factor == nil {
+		return float64(r.Weight)
+	}
+	return float64(r.Weight) * r.factor(w)
+}
+
+// firstTurn returns when a recipe is first due. Whole runs always begin in the same order. For
+// episodes the seed decides, so that several short hunts try different ones.
+func (w *writer) firstTurn(r *Recipe) float64 {
+	share := 0.5
+	if r.Scope == Episode {
+		share = w.random.Float64()
+	}
+	return share / max(float64(r.Weight), w.weight(r))
+}
+
+// mostDraws is how often a recipe is tried, since only some of its random choices may suit the run.
+const mostDraws = 10
+
+func redraw(r *Recipe, write func(*Recipe) error) error {
+	err := write(r)
+	for i := 1; i < mostDraws && errors.Is(err, ErrUnfit); i++ {
+		err = write(r)
+	}
+	return err
+}
+
+// wholeRun returns the scenario that a recipe writes. The settings that it changes stay its own.
+func (d draft) wholeRun(r *Recipe) (*scenario.Scenario, error) {
+	w := d.writer()
+	if r.Scope == Theme {
+		w.forTheme()
+	}
+	written, err := w.follow(r, w.newEpisode(w.selector()))
+	if err != nil {
+		return nil, err
+	}
+	if w.beside != nil {
+		return w.accept(written, w.beside)
+	}
+	return w.accept(written)
+}
+
+// follow returns the steps of a recipe.
+func (w *writer) follow(r *Recipe, e *episode) (steps, error) {
+	for _, name := range r.Needs {
+		if !needs[name].met(w) {
+			return nil, unfit("it needs %s", needs[name].about)
+		}
+	}
+	e.recipe = r.Name
+	written, err := r.write(e), w.err
+	w.err = nil
+	if err != nil {
+		return nil, fmt.Errorf("the recipe %s: %w", r.Name, err)
+	}
+	if len(written) == 0 {
+		return nil, unfit("%s", cmp.Or(e.lacking, "the system or the run lacks the faults or the nodes for it"))
+	}
+	return written, nil
+}
+
+// accept returns the scenario in which these sequences run side by side, if the run can have them.
+func (w *writer) accept(sequences ...steps) (*scenario.Scenario, error) {
+	var schedule nemesis.Schedule
+	nests := len(sequences) > 1
+	for _, sequence := range sequences {
+		nests = nests || slices.ContainsFunc(sequence, func(s step) bool { return len(s.Meanwhile) > 0 })
+		// The first write shows what the system owes later. Without a command for the leader, the clients
+		// also start before the first election.
+		schedule = append(schedule, nemesis.Entry{At: w.beat, Sequence: true, Steps: join(w.untilWritten(), sequence)})
+	}
+	if nests && w.Flat {
+		return nil, unfit("it has a fault during another one")
+	}
+	if schedule.OnDisk() && len(w.diskKinds()) == 0 {
+		return nil, unfit("it needs disks that can fail")
+	}
+	s, err := w.with(schedule)
+	if err == nil {
+		err = s.LackingOn(w.Runtime)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s", errRefused, firstMistake(err))
+	}
+	return s, nil
+}

@@ -1,0 +1,128 @@
+package draw
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"schism/nemesis"
+)
+
+// rotate returns how often each episode has its turn in so many choices.
+func rotate(t *testing.T, w *writer, choices int, applies func(*Recipe) bool) map[string]int {
+	count := make(map[string]int)
+	for range choices {
+		r, err := w.choose(Episode, func(r *Recipe) error {
+			if !applies(r) {
+				return unfit("it is not wanted")
+			}
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		count[r.Name]++
+	}
+	return count
+}
+
+func newWriter(t *testing.T, s *Space, seed uint64) *writer {
+	d, err := s.newDraft(Lessons{Turns: make(Turns)}, seed, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d.writer()
+}
+
+// In one round of the rotation, each recipe has as many turns as its weight says.
+func TestChoose_Weights(t *testing.T) {
+	s, want, sum := surveyed(t, store), make(map[string]int), 0
+	for _, r := range s.recipes {
+		if r.Scope == Episode {
+			want[r.Name], sum = r.Weight, sum+r.Weight
+		}
+	}
+	for seed := range uint64(5) {
+		if got := rotate(t, newWriter(t, s, seed), sum, func(*Recipe) bool { return true }); !maps.Equal(got, want) {
+			t.Errorf("seed %d: the turns are %v, want %v", seed, got, want)
+		}
+	}
+}
+
+// A recipe does not make up for the turns in which it did not apply.
+func TestChoose_NoBurst(t *testing.T) {
+	w := newWriter(t, surveyed(t, store), 1)
+	rotate(t, w, 50, func(r *Recipe) bool { return r.Name == "rival" })
+	if why := w.lessons.Turns["nested"].Unfit; why != "it is not wanted" {
+		t.Errorf("the reason is %q", why)
+	}
+	if got := rotate(t, w, 30, func(*Recipe) bool { return true }); got["nested"] > 6 {
+		t.Errorf("the next turns are %v", got)
+	}
+}
+
+// Only ErrUnfit passes the turn on.
+func TestChoose_Bug(t *testing.T) {
+	s := surveyOf(t, Base{Text: []byte(store), Only: []string{"nested"}})
+	s.recipes[len(s.recipes)-1].write = func(e *episode) steps { return during(e.strike("kil: one")) }
+	_, err := s.Draw(Lessons{Turns: make(Turns)}, 1, 1)
+	if err == nil || errors.Is(err, ErrUnfit) || !strings.Contains(err.Error(), "the recipe nested: kil: one") {
+		t.Errorf("the error is %v", err)
+	}
+}
+
+// recipesIn returns the recipes of some runs and of their faults.
+func recipesIn(runs []Run) string {
+	var used []string
+	for _, one := range runs {
+		used = append(used, one.Recipe.Name)
+		for _, p := range one.Nemesis.Faults(one.Workload.Duration) {
+			used = append(used, recipeOf(p.What))
+		}
+	}
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(used))), " ")
+}
+
+func TestDraw_OnlyAndWithout(t *testing.T) {
+	for _, c := range []struct{ only, without, want string }{
+		{"late-heir", "", "episodes late-heir"},
+		{"torn-writes", "", "torn-writes"},
+		{"kills rival paused-leader", "", "episodes kills paused-leader rival"},
+		{"kills rival late-heir", "transfer kills", "episodes rival"},
+	} {
+		s := surveyOf(t, Base{Text: []byte(store), Only: strings.Fields(c.only), Without: strings.Fields(c.without)})
+		runs := firstRuns(t, s, Lessons{}, 4)
+		if strings.Contains(c.want, "kills") { // it is rare
+			runs = firstRuns(t, s, Lessons{}, 20)
+		}
+		if got := recipesIn(runs); got != c.want {
+			t.Errorf("%+v: the runs have the recipes %s", c, got)
+		}
+	}
+	for _, b := range []Base{{Only: []string{"late-hair"}}, {Without: []string{"late-hair"}}} {
+		if _, err := Survey(b); err == nil || !strings.Contains(err.Error(), "late-heir") {
+			t.Errorf("%+v: the error is %v", b, err)
+		}
+	}
+}
+
+func TestDraw_NoneApplies(t *testing.T) {
+	s := surveyOf(t, Base{Text: []byte(store), Only: []string{"late-heir"}, Without: []string{"transfer"}})
+	l := Lessons{Turns: make(Turns)}
+	_, err := s.Draw(l, 1, 1)
+	if !errors.Is(err, ErrUnfit) || l.Turns["late-heir"].Unfit != "it needs the fault transfer" {
+		t.Errorf("the error is %v, and the turns are %v", err, l.Turns)
+	}
+}
+
+func TestDraw_Flat(t *testing.T) {
+	for _, one := range firstRuns(t, surveyOf(t, Base{Text: []byte(store), Flat: true}), Lessons{}, 8) {
+		one.Nemesis.Each(func(step *nemesis.Step) {
+			if len(step.Meanwhile) > 0 || len(one.Nemesis) > 1 {
+				t.Errorf("%s has a fault during another one: %v", one.Recipe.Name, one.Nemesis)
+			}
+		})
+	}
+}

@@ -1,0 +1,96 @@
+package draw
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Recipes for whole runs change what the clients do with these methods.
+
+// prefer chooses a workload and its mix, as far as the user has left that open. An empty mix is the
+// workload's usual one.
+func (d *draft) prefer(name, mix string) {
+	if !d.isOpen("workload.mix") || !d.isOpen("workload.name") && d.base.Workload.Name != name {
+		return
+	}
+	other := *d
+	other.settings = filter(d.settings, func(s string) bool { // these belong to the workload that was drawn
+		return !strings.HasPrefix(s, "workload.aborts=") && !strings.HasPrefix(s, "workload.mix=")
+	})
+	settings := []string{"workload.name=" + name}
+	if mix != "" {
+		settings = append(settings, "workload.mix="+mix)
+	}
+	if other.try(settings...) {
+		*d = other
+	}
+}
+
+// registers lets the clients read and write registers, and reports whether they do.
+func (d *draft) registers() bool {
+	d.prefer("register", "{read: 1, write: 2}")
+	mix := d.base.Workload.Mix
+	return mix.Read > 0 && mix.Write > 0
+}
+
+// patientClients raises the time-out of operations, even one that the user has set. A longer one
+// only leaves fewer outcomes unknown.
+func (d *draft) patientClients(least time.Duration) {
+	if d.base.Workload.Timeout < least {
+		d.try(fmt.Sprintf("workload.timeout=%v", least))
+	}
+}
+
+// writeOnce lets about so many operations a second go to keys that are written only once. Otherwise
+// later writes cover what a node has lost.
+func (d *draft) writeOnce(perSecond float64) {
+	if now := d.base.Workload; now.WriteOnce == 0 && now.Rate > 0 {
+		d.try(fmt.Sprintf("workload.write-once=%.0f%%", min(max(100*perSecond/float64(now.Rate), 5), 80)))
+	}
+}
+
+// pad lets the clients write values of up to this size. Half of them stay small, so a store that
+// refuses large ones is still tested.
+func (d *draft) pad(largest float64) {
+	// The values are a seventh of this on average, so clients write at most about 2 MB a second.
+	const largestTimesRate = 16 << 20
+	if !d.registers() || d.base.Workload.Rate == 0 || d.base.Workload.LargestValue > 0 {
+		return
+	}
+	d.writeOnce(100)
+	d.patientClients(6 * time.Second)
+	// A store may cut off or trim padding, and then a cas would not find what it expects.
+	now := d.base.Workload
+	d.try(fmt.Sprintf("workload.mix={read: %d, write: %d}", now.Mix.Read, now.Mix.Write),
+		fmt.Sprintf("workload.largest-value=%.0f", min(largest, largestTimesRate/float64(now.Rate))))
+}
+
+// attempt returns how long a client that retries waits before it sends a request again.
+func (d *draft) attempt() time.Duration {
+	return cmp.Or(d.base.Workload.Attempt, d.base.Workload.Timeout/4)
+}
+
+// canRaiseLoad is false if the hunt has had to ease the load.
+func (w *writer) canRaiseLoad() bool { return w.can("load") && len(w.lessons.Eased) == 0 }
+
+// atRate changes the rate of the clients during some steps.
+func (e *episode) atRate(perSecond float64, inner ...steps) steps {
+	return during(e.strike("load: %.0f/s", perSecond), inner...)
+}
+
+// sparingClients lowers the load, so that some clients are still free when the next leader is
+// elected. Where nodes pass writes on, all of them would wait for the old one until it steps down.
+func (e *episode) sparingClients(inner steps) steps {
+	load := e.base.Workload
+	free := load.Clients
+	if load.Watchers {
+		free -= len(e.base.Readers())
+	}
+	rate := max(2, float64(free)/min(load.Timeout, e.beats(failover)).Seconds())
+	if !e.lessons.Leader.Forwards || !e.can("load") || 0 < load.Rate && float64(load.Rate) <= rate {
+		return inner
+	}
+	return e.atRate(rate, inner)
+}

@@ -1,0 +1,89 @@
+package draw
+
+import (
+	"time"
+
+	"schism/nemesis"
+)
+
+// comeback takes a node out until it is behind: a follower, or the leader, whose log then has a
+// wrong end. A failure meets its return. Then it may have to lead, which shows what it holds.
+func (e *episode) comeback() steps {
+	kind, ok := e.deposing()
+	if !ok {
+		return nil
+	}
+	var inner steps
+	e.victims = e.follower()
+	if e.elects && e.chance(50) {
+		e.victims, inner = nemesis.Leader, e.untilReplaced()
+	}
+	away := e.fault(isolating(kind), same)
+	if e.chance(30) { // it will need a snapshot
+		inner = join(inner, e.fallingBehind())
+	} else {
+		inner = join(inner, e.wait(unnoticed, 1, failover, 2*failover))
+	}
+	call := e.callOfCatchUp(nodesOf(away))
+	other, _ := e.deposing()
+	switch {
+	case e.elects && e.chance(25): // it returns into an election
+		return during(away, inner, e.second(e.fault(isolating(other), nemesis.Leader), away))
+	case call != nil && e.chance(70):
+		within := e.beats(failover) + e.lessons.Startup.Round(time.Second)
+		inner = join(inner, steps{{Until: nemesis.UntilMoment(call), For: within, End: away.Name}}, e.crash(same))
+	case e.can("kill") && e.chance(70):
+		inner = join(inner, end(away), e.wait(unnoticed/4, unnoticed, 1, failover),
+			e.crash(pick(e.random, same, same, nemesis.All)))
+	default:
+		inner = join(inner, end(away))
+	}
+	if e.chance(70) {
+		inner = join(inner, e.promote())
+	}
+	return during(away, inner)
+}
+
+// fallingBehind writes a wait during which the log grows fast, if the system takes that load.
+func (e *episode) fallingBehind() steps {
+	absence := wait(max(2500*time.Millisecond, e.beats(failover)))
+	if !e.canRaiseLoad() {
+		return absence
+	}
+	if e.elects { // the node may have led
+		return join(e.untilWritten(), e.atRate(1000, absence))
+	}
+	return e.atRate(1000, absence)
+}
+
+// callOfCatchUp returns a call that a node may make while it catches up, or nil if the run has no
+// disks that show calls. Most systems complete a snapshot with a rename.
+func (w *writer) callOfCatchUp(node nemesis.Selector) *nemesis.Moment {
+	names := filter([]string{"rename", "rename", "rename", "unlink", "truncate", "fsync", "create"}, w.calls)
+	if len(names) == 0 || !w.can("power-loss", "kill") {
+		return nil
+	}
+	return diskCall{pick(w.random, false, true, true), pick(w.random, names...)}.at(node)
+}
+
+// promote returns steps that make the victim the leader, or give it the chance.
+func (e *episode) promote() steps {
+	if !e.elects {
+		return nil
+	}
+	back := e.recovery(unnoticed)
+	if e.can("transfer") {
+		return join(back, during(e.fault("transfer: $nodes", same)))
+	}
+	kind, ok := e.deposing()
+	if !ok {
+		return nil
+	}
+	if !e.Leads || !e.canRely() || !e.can("kill") {
+		return join(back, during(e.fault(isolating(kind), nemesis.Leader), e.untilReplaced()))
+	}
+	// The other follower misses the last writes, so it cannot win.
+	apart := e.fault(otherFollower, same)
+	kill := during(e.strike("kill: leader"), end(apart), e.untilReplaced(), wait(e.beats(unnoticed)))
+	return join(back, during(apart, e.untilWritten(), kill))
+}

@@ -1,0 +1,35 @@
+package draw
+
+import (
+	"time"
+
+	"schism/nemesis"
+)
+
+func (e *episode) kills() steps {
+	return e.crashes(func() string { return "kill" })
+}
+
+func (e *episode) powerLosses() steps { return e.crashes(e.powerLoss) }
+
+// crashRounds is how many crashes such a run has.
+const crashRounds = 8
+
+// crashes writes faults after which the nodes start again at once. They look for bugs of the
+// recovery from disk, which depend on the moment of the crash, and on no time-out.
+func (e *episode) crashes(kind func() string) (all steps) {
+	if !e.can(kind()) {
+		return nil
+	}
+	e.someWrittenOnce()
+	for range crashRounds {
+		nodes := pick(e.random, nemesis.One, nemesis.All)
+		crash := lasting(e.strike("%s: %s", kind(), nodes), 100*time.Millisecond)
+		seconds := pick(e.random, 0.2, 0.5, 1.5) // of writes until the next crash
+		if !e.writesEverywhere() {               // nothing shows when they begin
+			seconds = 3
+		}
+		all = join(all, crash, e.recovery(seconds/e.beat.Seconds()))
+	}
+	return all
+}

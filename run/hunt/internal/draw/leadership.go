@@ -1,0 +1,95 @@
+package draw
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"schism/history"
+	"schism/nemesis"
+)
+
+// Leadership is what the runs of the recipe Failovers have shown.
+type Leadership struct {
+	Tries int  `json:"tries,omitempty"`
+	Known bool `json:"known,omitempty"`
+	// Leads is true if writes stop without the leader, or without the node that is guessed to be it.
+	Leads bool `json:"leads,omitempty"`
+	// Failover is how long they stop; 0: until that node is back.
+	Failover time.Duration `json:"failover,omitempty"`
+	// Forwards is true if the clients of all nodes get their writes to the leader.
+	Forwards bool `json:"forwards,omitempty"`
+}
+
+const (
+	leastFailover   = 120 * time.Millisecond // a shorter gap between two writes may be chance
+	longestFailover = 20 * time.Second
+)
+
+// Open reports whether another run should time failovers. An anomaly may end such a run early.
+func (l *Leadership) Open() bool {
+	const mostTries = 3
+	return !l.Known && l.Tries < mostTries
+}
+
+// Learn reads the history of such a run, and says what it has learned.
+func (l *Leadership) Learn(dir history.RunDir) string {
+	const untimed = "no failover could be timed"
+	l.Tries++
+	h, err := history.Load(dir.History())
+	if err != nil {
+		return untimed
+	}
+	var gaps []time.Duration
+	for _, f := range h.Struck() {
+		if gap, over := writeGap(h, f); over {
+			gaps = append(gaps, gap)
+		} else if len(gaps) == 0 && f.End-f.Start >= longestFailover {
+			l.Known, l.Leads = true, true
+			return "no node takes over from the leader, so later runs do not wait for that"
+		}
+	}
+	if len(gaps) == 0 {
+		return untimed
+	}
+	slices.Sort(gaps)
+	median := gaps[len(gaps)/2].Round(10 * time.Millisecond)
+	l.Known, l.Leads = true, median >= leastFailover
+	if !l.Leads {
+		return "writes seem to need no leader, so later runs do not wait for elections"
+	}
+	l.Failover, l.Forwards = median, forwards(h)
+	return fmt.Sprintf("writes stop for %v when the leader fails; later runs aim at it and at its successors", median)
+}
+
+// forwards reports whether nearly all of the last writes were served. All nodes are back then.
+func forwards(h *history.History) bool {
+	const last = 20
+	writes, refused := 0, 0
+	for _, op := range slices.Backward(h.Operations) {
+		if history.Changes(op.F, op.Input) && writes < last {
+			writes++
+			if op.Outcome == history.Fail && !history.Served(op.Outcome, op.Error) {
+				refused++
+			}
+		}
+	}
+	return refused <= last/10
+}
+
+// writeGap returns the longest time without a write during a fault of the leader. over is false if
+// the other nodes have not written.
+func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over bool) {
+	times, leader := []time.Duration{f.Start}, f.Resolved().Targets[string(nemesis.Leader)]
+	for _, op := range h.Operations {
+		if history.Served(op.Outcome, op.Error) && history.Changes(op.F, op.Input) && !slices.Contains(leader, op.Node) &&
+			f.Start < op.ReturnTime && op.ReturnTime <= f.End {
+			times, over = append(times, op.ReturnTime), over || op.CallTime >= f.Active
+		}
+	}
+	slices.Sort(times)
+	for i, t := range times[1:] {
+		gap = max(gap, t-times[i])
+	}
+	return gap, over
+}

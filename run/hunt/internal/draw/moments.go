@@ -1,0 +1,176 @@
+package draw
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"schism/checker/report"
+	"schism/cluster"
+	"schism/history"
+	"schism/internal/logline"
+	"schism/nemesis"
+	"schism/run/internal/census"
+	"schism/scenario"
+)
+
+// Moment is a kind of line or call that the system has shown, and what the hunt has done about it.
+type Moment struct {
+	census.Kind
+	After  bool `json:"after_call,omitempty"` // most calls are two moments
+	Runs   int  `json:"runs"`                 // that have shown it
+	Tried  int  `json:"tried,omitempty"`      // how many steps were to wait for it
+	Struck int  `json:"struck,omitempty"`
+	Missed int  `json:"missed,omitempty"` // how often it did not come in time
+}
+
+// Moments is all that a hunt knows of them, the oldest first.
+type Moments []*Moment
+
+// mostMoments limits the kinds of lines, and those of calls.
+const mostMoments = 250
+
+// until returns the condition that waits for the moment at some nodes, or at all. It is optional,
+// so a run tests a plain fault if the moment does not come.
+func (m *Moment) until(at ...nemesis.Selector) nemesis.Condition {
+	name, files, _ := strings.Cut(m.Call, " ")
+	c := &nemesis.Moment{Log: logline.Pattern(m.Line), Before: name, Files: files, At: at, Optional: true}
+	if m.After {
+		c.Before, c.After = "", name
+	}
+	return nemesis.UntilMoment(c)
+}
+
+// each calls do for the moment of each condition. They are texts, as a census records them.
+func (all Moments) each(conditions []string, do func(i int, m *Moment)) {
+	if len(conditions) == 0 {
+		return
+	}
+	for _, m := range all {
+		begin := strings.TrimSuffix(m.until().String(), "optional: true}") // the nodes may follow
+		for i, c := range conditions {
+			if strings.HasPrefix(c, begin) {
+				do(i, m)
+			}
+		}
+	}
+}
+
+// Plan notes the moments of a scenario before it runs, so that other jobs choose other ones.
+func (all Moments) Plan(s *scenario.Scenario) {
+	var conditions []string
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if step.Until.Moment() != nil {
+			conditions = append(conditions, step.Until.String())
+		}
+	})
+	all.each(conditions, func(_ int, m *Moment) { m.Tried++ })
+}
+
+// Learn adds what a run has shown.
+func (all *Moments) Learn(dir history.RunDir) {
+	c, err := census.Load(dir)
+	if err != nil {
+		return // the run ended early, and others will show the same
+	}
+	var conditions []string
+	for _, a := range c.Awaited {
+		conditions = append(conditions, a.Until)
+	}
+	all.each(conditions, func(i int, m *Moment) {
+		if c.Awaited[i].Saw != "" {
+			m.Struck++
+			return
+		}
+		m.Missed++
+		if len(m.Causes) > 1 { // the cause whose turn it was makes room for another
+			turn := m.Struck % len(m.Causes)
+			m.Causes = slices.Delete(m.Causes, turn, turn+1)
+		}
+	})
+	for _, k := range c.Kinds {
+		// Before a create or a write, the files are as they were after the last call.
+		if name, _, _ := strings.Cut(k.Call, " "); name != cluster.CallCreate && name != cluster.CallWrite {
+			all.add(k, false)
+		}
+		if k.Call != "" {
+			all.add(k, true)
+		}
+	}
+}
+
+func (all *Moments) add(k *census.Kind, after bool) {
+	i := slices.IndexFunc(*all, func(m *Moment) bool { return m.Line == k.Line && m.Call == k.Call && m.After == after })
+	if i < 0 {
+		if !all.makeRoom(k.Call != "") {
+			return
+		}
+		i, *all = len(*all), append(*all, &Moment{Kind: census.Kind{Line: k.Line, Call: k.Call}, After: after})
+	}
+	(*all)[i].Runs++
+	(*all)[i].Add(k.Count, provokers(k.Causes)...)
+}
+
+// makeRoom reports whether there is room for another call, or another line. It may forget one that
+// a single run has shown: that most likely has a value which the masking has missed.
+func (all *Moments) makeRoom(call bool) bool {
+	same := all.only(call)
+	if len(same) < mostMoments {
+		return true
+	}
+	i := slices.IndexFunc(same, func(m *Moment) bool { return m.Runs == 1 && m.Struck == 0 })
+	if i >= 0 {
+		*all = slices.DeleteFunc(*all, func(m *Moment) bool { return m == same[i] })
+	}
+	return i >= 0
+}
+
+// only returns the calls, or the lines.
+func (all Moments) only(calls bool) Moments {
+	return slices.DeleteFunc(slices.Clone(all), func(m *Moment) bool { return (m.Call != "") != calls })
+}
+
+// Due returns copies of the moments that the hunt can provoke, the most urgent first: those whose
+// turn it is, and of these the rare ones.
+func (all Moments) Due() (due Moments) {
+	for _, m := range all {
+		own := *m
+		own.Causes = slices.Clone(m.Causes)
+		if len(own.Causes) > 0 {
+			due = append(due, &own)
+		}
+	}
+	slices.SortStableFunc(due, func(a, b *Moment) int { return cmp.Or(a.turn()-b.turn(), a.Count-b.Count) })
+	return due
+}
+
+// turn counts the attempts at a moment, and a miss twice. Two kinds begin one turn late: one that
+// may not come again, and one at which the files are mostly the same as at a neighbouring call.
+func (m *Moment) turn() int {
+	turn := m.Tried + m.Missed
+	if m.Runs == 1 {
+		turn++
+	}
+	if m.Call != "" && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == m.After {
+		turn++
+	}
+	return turn
+}
+
+// Rows describes the moments for the page: calls before lines, and rare ones first.
+func (all Moments) Rows() (rows []report.HuntMoment) {
+	for _, calls := range []bool{true, false} {
+		same := all.only(calls)
+		slices.SortStableFunc(same, func(a, b *Moment) int { return a.Count - b.Count })
+		for _, m := range same {
+			row := report.HuntMoment{When: "after the line", Kind: m.Line, Seen: m.Count, Struck: m.Struck, Missed: m.Missed}
+			if name, files, _ := strings.Cut(m.Call, " "); m.After {
+				row.When, row.Kind = "after "+name, files
+			} else if calls {
+				row.When, row.Kind = "before "+name, files
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}

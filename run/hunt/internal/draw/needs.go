@@ -1,0 +1,32 @@
+package draw
+
+import "schism/workload"
+
+// A need is something that a recipe asks of the system or the run, apart from kinds of faults.
+type need struct {
+	about string // completes "it needs"
+	met   func(*writer) bool
+}
+
+// freeClients is a need that the hunt meets itself, with sparingClients.
+const freeClients = "free-clients"
+
+// needs has the needs by the names that recipes use.
+var needs = map[string]need{
+	"drift": {"a system that tolerates clocks with a wrong speed",
+		func(w *writer) bool { return w.drift >= leastDrift }},
+	"elections": {"a system that elects another leader when its leader fails",
+		func(w *writer) bool { return w.elects }},
+	"five-nodes": {"at least five nodes",
+		func(w *writer) bool { return len(w.base.Nodes()) >= 5 }},
+	freeClients: {"clients that do not all wait for a failed leader",
+		func(*writer) bool { return true }},
+	"retries": {"clients that send a request again within a few seconds", func(w *writer) bool {
+		retry := w.base.Workload.Retry
+		return retry != "" && retry != workload.RetryNone && w.attempt() <= enoughTime
+	}},
+	"short-timeouts": {"clients that give up before a failover is over",
+		func(w *writer) bool { return w.base.Workload.Timeout <= w.beats(failover) }},
+	"three-nodes": {"at least three nodes",
+		func(w *writer) bool { return len(w.base.Nodes()) >= FewestNodes }},
+}

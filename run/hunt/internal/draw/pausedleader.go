@@ -1,0 +1,56 @@
+package draw
+
+import (
+	"slices"
+	"time"
+
+	"schism/history"
+	"schism/nemesis"
+	"schism/workload"
+)
+
+// pausedLeader sends reads to a frozen leader after the others have overwritten the values. The
+// leader finds them when it continues, perhaps before it learns that it no longer leads. Sometimes
+// a partition keeps it from learning that.
+func (e *episode) pausedLeader() (all steps) {
+	if !e.can("pause") || !e.readsEverywhere() {
+		return nil
+	}
+	victims := e.base.Nodes() // one of them is the leader
+	if e.aims() {
+		victims = slices.Repeat([]string{string(nemesis.Leader)}, 4)
+	}
+	e.propose("workload.keys", 1)
+	e.propose("workload.timeout", "500ms") // clients may hang at a node that forwards to the frozen one
+	for _, victim := range victims {
+		pause := e.strike("pause: %s", victim)
+		read := readAll(nodesOf(pause), 3*time.Second)
+		read[0].Ask.Background = true
+		inner := join(e.takeover(), read, read, read, wait(500*time.Millisecond))
+		if e.can("partition") && e.chance(50) {
+			inner = during(e.fault(isolating("partition"), nodesOf(pause)), inner, end(pause), wait(e.beats(unnoticed)))
+		}
+		all = join(all, during(pause, inner), e.recovery(1))
+	}
+	return all
+}
+
+// readsEverywhere reports whether each node holds data, and serves reads of registers or lists.
+func (w *writer) readsEverywhere() bool {
+	w.registers()
+	return len(w.base.Readers()) == len(w.base.Nodes()) && len(w.base.Layout().DataAt) == 0 &&
+		w.base.Workload.Mix.Read > 0
+}
+
+// takeover returns the steps in which the others replace a leader that has failed, and write.
+func (w *writer) takeover() steps {
+	if written := w.untilWritten(); w.elects && written != nil {
+		return written
+	}
+	return wait(w.beats(failover + 1))
+}
+
+func readAll(at nemesis.Selector, timeout time.Duration) steps {
+	once := string(workload.RetryNone)
+	return steps{{Ask: &nemesis.Ask{F: history.Read, EveryKey: true, At: at, Retry: once, Timeout: timeout}}}
+}

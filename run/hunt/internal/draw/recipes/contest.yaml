@@ -1,0 +1,13 @@
+# All messages are late during an election, so candidates compete, and voters restart meanwhile. It
+# shows votes that are not saved, and so are given twice.
+weight: 4
+needs: [three-nodes]
+steps:
+  - delay: {by: $beats($(0.33|0.5|0.75|1.5)), jitter: $beats(0.3), links: all->all}
+    meanwhile:
+      - {$crash: $($nodes|all), for: 10ms}
+      - wait: $beats($(0.5|0.75|1|1.25|1.5))
+      - {$crash: one, for: 10ms}
+      - wait: $beats($(0.5|0.75|1|1.25|1.5))
+      - {$crash: one, for: 10ms}
+      - wait: $beats(1)

@@ -1,0 +1,53 @@
+package draw
+
+import (
+	"fmt"
+
+	"schism/nemesis"
+)
+
+// A follower that is stuck looks healthy from outside: it names the leader, and forwards or refuses
+// requests as the others do. It shows only when a write needs it. The check recovery makes sure of
+// that at the end of a run, but a later fault may repair the follower before then.
+
+// otherFollower cuts off the follower that is not the victim, in a cluster of three.
+const otherFollower form = "partition: [[$nodes, rest], one-follower]"
+
+// canRely reports whether the system has three equal nodes, of which any two should serve.
+func (w *writer) canRely() bool {
+	return w.elects && w.can("partition") && len(w.base.Nodes()) == FewestNodes &&
+		len(w.base.Layout().DataAt)+len(w.base.Layout().Spares) == 0
+}
+
+// rely returns steps that wait until the victim has caught up, because a write needs it. They are
+// empty if the system owes no such write.
+func (e *episode) rely() steps {
+	if !e.canRely() {
+		return nil
+	}
+	written := e.demandWrite()
+	if written == nil {
+		return nil
+	}
+	return join(during(e.fault(otherFollower, same), written), e.recovery(unnoticed))
+}
+
+// demandWrite returns the step that waits for a write while one node is away. It is an anomaly if
+// none succeeds. Only a system with a failover owes that write.
+func (w *writer) demandWrite() steps {
+	if w.base.Timeouts.Failover == 0 || !w.registers() {
+		return nil
+	}
+	return w.untilWritten()
+}
+
+// demandOfAnyMajority is demandWrite for several nodes that are away. That needs a limit of its
+// own.
+func (w *writer) demandOfAnyMajority() steps {
+	if len(w.base.Limits.Service) > 0 || w.demandWrite() == nil {
+		return nil
+	}
+	limit := 2 * w.base.Slowest()
+	w.try(fmt.Sprintf("limits.service=[{f: write, unavailable: %v}]", limit))
+	return until(nemesis.UntilWritten, limit+limit/10+w.base.Workload.Timeout)
+}

@@ -1,0 +1,129 @@
+package draw
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"schism/checker"
+	"schism/history"
+	"schism/internal/testenv"
+	"schism/nemesis"
+)
+
+// A correct store passes each theme, even if it does not say who leads and only the leader serves.
+func TestThemes_Valid(t *testing.T) {
+	testenv.Need(t, "slow", nil)
+	s := inMemory(t, "plain-memory", "leader-only")
+	themes := []string{"large-values", "restart-under-partition", "each-leads", "paused-leader", "long-outage"}
+	for _, theme := range themes {
+		one := byRecipe(t, s, theme, Lessons{}, 1)
+		if r, _ := runInMemory(t, one); r.Verdict != checker.Valid {
+			t.Errorf("%s is %v: %q\n%v", theme, r.Verdict, r.Why, one.Nemesis)
+		}
+	}
+}
+
+// Each node answers a read of the first key that was written once.
+func TestThemes_EachLeads(t *testing.T) {
+	testenv.Need(t, "slow", nil)
+	_, h := runInMemory(t, byRecipe(t, inMemory(t, "plain-memory", "leader-only"), "each-leads", Lessons{}, 1))
+	readers := make(map[string]bool)
+	for _, op := range h.Operations {
+		if op.F == history.Read && op.Key == "once1" && op.Outcome == history.OK {
+			readers[op.Node] = true
+		}
+	}
+	if len(readers) != 3 {
+		t.Errorf("only %v served the key", readers)
+	}
+}
+
+// While a node reads all keys, clients add none. On a slow system each turn would take longer.
+func TestThemes_EachLeadsAtRest(t *testing.T) {
+	one := byRecipe(t, surveyed(t, store), "each-leads", Lessons{}, 1)
+	resting := 0
+	one.Nemesis.Each(func(step *nemesis.Step) {
+		if kindOf(*step).Name == "load" && len(step.Meanwhile) > 0 && step.Meanwhile[0].Ask != nil {
+			resting++
+		}
+	})
+	if resting != len(one.Nodes()) {
+		t.Errorf("%d reads of all keys have idle clients:\n%v", resting, one.Nemesis)
+	}
+}
+
+// The themes find what they are for, and every run sees a store that refuses writes for good.
+func TestThemes_Find(t *testing.T) {
+	for _, c := range []struct {
+		recipe, system, defects, found string
+	}{
+		{"each-leads", "plain-memory", "leader-only, deposed-skips", checker.StaleRead},
+		{"paused-leader", "memory", "stale-reads", checker.StaleRead},
+		{"episodes", "plain-memory", "wedged", checker.NoRecovery},
+	} {
+		finds := func(n int) bool { // random episodes may miss the leader
+			r, _ := runInMemory(t, byRecipe(t, inMemory(t, c.system, c.defects), c.recipe, Lessons{}, n))
+			return slices.Contains(r.Found(), c.found)
+		}
+		if !slices.ContainsFunc([]int{1, 2, 3, 4, 5}, finds) {
+			t.Errorf("five runs of %s with %s do not find %s", c.recipe, c.defects, c.found)
+		}
+	}
+}
+
+// Without a command for the leader, a node that follows no more shows when the others need it. Only
+// a system that elects leaders may be blamed for that.
+func TestThemes_EachFollows(t *testing.T) {
+	testenv.Need(t, "slow", nil)
+	for _, c := range []struct {
+		defect, timeouts string
+		want             checker.Verdict
+	}{
+		{"deposed-astray", "{election: 300ms}", checker.Invalid},
+		{"no-failover", "{}", checker.Valid},
+	} {
+		in := inMemory(t, "plain-memory", "leader-only, "+c.defect, "timeouts="+c.timeouts)
+		s := byRecipe(t, in, "each-leads", Lessons{}, 1)
+		if r, _ := runInMemory(t, s); r.Verdict != c.want ||
+			slices.Contains(r.Found(), checker.Unavailable) != (c.want == checker.Invalid) {
+			t.Errorf("%s is %v with %v: %q\n%v", c.defect, r.Verdict, r.Found(), r.Why, s.Nemesis)
+		}
+	}
+}
+
+// Faults last about as long as the time-outs that a scenario names, and clients outwait them.
+func TestDraw_Timeouts(t *testing.T) {
+	s := surveyed(t, "name: store\nworkload: {timeout: 1s}\ntimeouts: {election: 8s, slowest: 50s}")
+	one, span := byRecipe(t, s, "long-outage", Lessons{}, 1), time.Duration(0)
+	one.Nemesis.Each(func(step *nemesis.Step) {
+		if step.Fault != nil {
+			span = max(span, step.For)
+		}
+	})
+	if at := one.Nemesis[0].At; at != 8*time.Second {
+		t.Errorf("the faults begin at %v, want one election time-out", at)
+	}
+	if span <= 50*time.Second || one.Workload.Timeout <= span {
+		t.Errorf("the outage lasts %v, and clients wait %v", span, one.Workload.Timeout)
+	}
+	if factor := rarerIfOutageIsLong(newWriter(t, s, 1)); factor != 0.5 {
+		t.Errorf("such an outage comes %v times as often as one of 30 s", factor)
+	}
+}
+
+// Themes change the workload, and the system must recover from them.
+func TestThemes_Settings(t *testing.T) {
+	s := surveyed(t, store)
+	for theme, mark := range map[string]string{
+		"large-values": "largest-value", "torn-writes": "largest-value: 61440", "many-writes": "load: 2",
+		"broken-disks": "write-once: 20%",
+	} {
+		one := byRecipe(t, s, theme, Lessons{}, 1)
+		if text, err := one.Encode(); err != nil || !strings.Contains(string(text), mark) ||
+			!slices.Contains(one.Checks, "recovery") {
+			t.Errorf("%s lacks %q or the check recovery: %v\n%s", theme, mark, err, text)
+		}
+	}
+}

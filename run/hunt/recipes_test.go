@@ -1,0 +1,109 @@
+package hunt
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/checker"
+	"schism/cluster/process"
+	"schism/run/internal/memory"
+	"schism/scenario"
+)
+
+// Of three episodes in each run, one has the bug. The finding names its recipe, although the
+// anomaly shows only at the end of a run, and a resumed hunt still has the recipes.
+func TestRecipes_Accounts(t *testing.T) {
+	b := Base{Text: []byte(store), Only: []string{"guilty", "harmless"}, Without: []string{"kill", "load"},
+		Recipes: map[string]string{
+			"guilty.yaml":   "weight: 1\nsteps: [{pause: one, for: 3s}]",
+			"harmless.yaml": "weight: 2\nsteps: [{partition: halves, for: 3s}]",
+		}}
+	in := surveyOf(t, b)
+	synctest.Test(t, func(t *testing.T) {
+		system := lasting(2*time.Second, buggy(func(s *scenario.Scenario, kind, _ string) string {
+			all := faults(s)
+			if kind == "partition" && all[0] == "pause" || len(all) == 1 && kind == "pause" {
+				return "lost-write"
+			}
+			return ""
+		}))
+		h, state := &hunt{Space: in, o: options(t, 1), play: system}, &State{For: time.Hour, Seed: 1}
+		first := ""
+		until(t, h, state, func(s State) bool {
+			if first == "" && len(s.Findings) > 0 {
+				first = s.Findings[0].Recipe
+			}
+			return len(s.Findings) > 0 && s.Findings[0].Examined
+		})
+		saved, err := LoadState(h.o.Dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if f := saved.Findings[0]; first != "harmless" || f.Recipe != "guilty" || saved.Recipes["guilty"].Findings != 1 ||
+			saved.Recipes["harmless"].Findings != 0 {
+			t.Errorf("the finding came from %s, and now from %s", first, f.Recipe)
+		}
+		runs := saved.Verdicts["valid"] + saved.Verdicts["invalid"]
+		if a := saved.Recipes["episodes"]; *a != (Account{Runs: runs, Seconds: 2 * float64(runs)}) {
+			t.Errorf("after %s, the account of the runs is %+v", saved.Counts(), a)
+		}
+		page, _ := os.ReadFile(h.path("index.html"))
+		for _, want := range []string{"from the recipe <code>guilty</code>",
+			fmt.Sprintf(`episodes</code></td><td class="num">%d</td><td class="num">%d</td>`, runs, 2*runs)} {
+			if !strings.Contains(string(page), want) {
+				t.Errorf("the page lacks %s", want)
+			}
+		}
+	})
+}
+
+func TestRecipes_VacuousAndUnused(t *testing.T) {
+	in := surveyOf(t, Base{Text: []byte(store), Only: []string{"kills", "late-requests"}})
+	synctest.Test(t, func(t *testing.T) {
+		h, said := &hunt{Space: in, o: options(t, 1)}, ""
+		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }
+		h.play = lasting(time.Second, func(context.Context, *scenario.Scenario, string, *reuse) (*checker.Result, error) {
+			return &checker.Result{Verdict: checker.Vacuous}, nil
+		})
+		state := &State{For: 3500 * time.Millisecond, Seed: 1}
+		if err := h.run(t.Context(), state); err != nil || *state.Recipes["kills"] != (Account{3, 3, 3, 0}) {
+			t.Errorf("the account is %+v; error: %v", state.Recipes["kills"], err)
+		}
+		if !strings.Contains(said, "the recipe late-requests has had no run: it needs clients that send") {
+			t.Errorf("the hunt says:\n%s", said)
+		}
+	})
+}
+
+// A recipe that needs elections waits until another job has timed a failover. If there is none, the
+// hunt says so.
+func TestRecipes_WaitForFailover(t *testing.T) {
+	for defect, want := range map[string]string{"": "", "no-failover": "succession: it needs a system that elects"} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, stop := context.WithCancel(t.Context())
+			defer stop()
+			state := &State{For: time.Hour, Seed: 1, Only: []string{"succession"}, Without: allBut("kill"), Text: `
+name: store
+cluster: {runtime: process, system: plain-memory, nodes: 3, options: {defects: [` + defect + `]}}
+workload: {name: register, mix: {write: 1}, clients: 3, rate: 20/s}
+`}
+			o := options(t, 2)
+			o.Run.Binary, o.Run.Start = "unused", memory.Start
+			o.Show = func(s State) {
+				if s.Recipes["succession"] != nil {
+					stop()
+				}
+			}
+			err := Run(ctx, state, process.Runtime{}, o)
+			if want == "" && (err != nil || ctx.Err() == nil || state.Runs > 8) ||
+				want != "" && !strings.Contains(fmt.Sprint(err), want) {
+				t.Errorf("defect %q: after %d runs, the error is %v", defect, state.Runs, err)
+			}
+		})
+	}
+}

@@ -1,0 +1,143 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"schism/checker"
+	"schism/cluster"
+	"schism/history"
+	"schism/run/hunt/internal/draw"
+	"schism/scenario"
+)
+
+// runGroup runs the scenarios of one group, until its job is wanted elsewhere. They use one cluster
+// in turn, as long as no fault can have left something behind in it.
+func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
+	first := h.begin()
+	on := &reuse{dir: h.path(fmt.Sprintf("%s%d", clusters, first)), instead: h.o.Run.Start}
+	end := func() {
+		if err := on.end(context.WithoutCancel(ctx)); err != nil {
+			h.o.Say("! a cluster could not be removed: %v; `schism clean` tries again", err)
+		}
+	}
+	n := first
+	defer func() {
+		end()
+		err = errors.Join(err, h.over(first, n))
+	}()
+	for ; n <= lastOfGroup(first) && !ended(ctx) && (n == first || !wanted()); n++ {
+		one, err := h.choose(ctx, n)
+		if err != nil {
+			return err
+		} else if one.Scenario == nil {
+			continue
+		}
+		if needsNewCluster(one.Scenario) {
+			end()
+		}
+		r, err := h.search(ctx, n, one, on)
+		if err != nil {
+			return err
+		}
+		// After any other verdict, a fault may have stayed behind. A theme may leave much data.
+		clean := r != nil && (r.Verdict == checker.Valid || r.Verdict == checker.Vacuous)
+		if !clean || lingers(one.Scenario) || one.Recipe.Scope == draw.Theme {
+			end()
+		}
+	}
+	return nil
+}
+
+func lastOfGroup(n int) int { return (n + draw.GroupSize - 1) / draw.GroupSize * draw.GroupSize }
+
+// clusters begins the names of the folders of clusters that several runs use.
+const clusters = "cluster-"
+
+// search plays a run of the search and records it. The result is nil if there is no verdict. If
+// that happens again and again, it is an error.
+func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*checker.Result, error) {
+	const mostFailures = 5
+	s, timing := one.Scenario, one.Recipe.Name == draw.Failovers
+	if timing {
+		defer h.timed()
+	}
+	h.locked(func() { h.running[n] = one.Recipe.Name })
+	earlier, began := on.runs, time.Now()
+	r, err := h.once(ctx, s, h.runDir(n), on)
+	h.ahead.Add(int64(time.Since(began)))
+	if ended(ctx) && !troubled(r) {
+		h.update(func() { h.state.Cut = n })
+		return nil, nil
+	}
+	if errors.Is(err, cluster.ErrNoVolume) && len(h.Faults()) > 0 {
+		if h.GiveUpDisks() {
+			h.o.Say("the hunt goes on without faults of disks, because a node has no volume in the compose file")
+		}
+		return nil, os.RemoveAll(h.runDir(n))
+	}
+	h.charge(n, one, r, time.Since(began))
+	failures := 0
+	h.locked(func() {
+		h.state.noteWaste(n, s, r, err)
+		if err != nil {
+			failures = h.failures + 1
+		} else {
+			h.learn(s, r)
+			h.state.Learned.Moments.Learn(history.RunDir(h.runDir(n)))
+			if timing {
+				h.o.Say("run %d: %s", n, h.state.Learned.Leader.Learn(history.RunDir(h.runDir(n))))
+			}
+		}
+		h.failures = failures
+	})
+	if failures >= mostFailures {
+		return nil, fmt.Errorf("%d runs in a row had no verdict; the last one: %w", mostFailures, err)
+	} else if err != nil {
+		h.o.Say("! run %d has no verdict: %v", n, err)
+	}
+	h.judged(n, earlier, r)
+	return r, nil
+}
+
+// playAgain plays a scenario for the examiner.
+func (h *hunt) playAgain(ctx context.Context, s *scenario.Scenario, dir string) (*checker.Result, error) {
+	began := time.Now()
+	r, err := h.once(ctx, s, dir, nil)
+	h.ahead.Add(-int64(time.Since(began)))
+	return r, err
+}
+
+// begin returns the number of the next run: of a group that had to stop, or else of a new one. The
+// runs of a group differ in kind, so none of them may be left out.
+func (h *hunt) begin() (first int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if len(h.stopped) > 0 {
+		first, h.stopped = h.stopped[0], h.stopped[1:]
+	} else {
+		first = h.state.Runs + 1
+		h.state.Runs = lastOfGroup(first)
+	}
+	for n := first; n <= lastOfGroup(first); n++ {
+		h.running[n] = ""
+	}
+	return first
+}
+
+// over stops a group before its next run. Until then all its runs keep their directories: a later
+// one may need them to explain its finding.
+func (h *hunt) over(first, next int) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for n := first; n <= lastOfGroup(first); n++ {
+		delete(h.running, n)
+	}
+	if next <= lastOfGroup(first) {
+		h.stopped = append(h.stopped, next)
+	}
+	return h.tidy()
+}
