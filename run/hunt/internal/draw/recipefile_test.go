@@ -178,3 +178,27 @@ func TestTimeOfRecipes(t *testing.T) {
 		t.Errorf("of %v, the recipes had %v", h.End, got)
 	}
 }
+
+// The manual has every placeholder and every need, and its example is a recipe.
+func TestDocs(t *testing.T) {
+	page, err := os.ReadFile("../../../../docs/recipes.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name := range placeholders {
+		if !strings.Contains(string(page), "`$"+name) {
+			t.Errorf("the manual lacks the placeholder $%s", name)
+		}
+	}
+	for name := range needs {
+		if !strings.Contains(string(page), "`"+name+"`") {
+			t.Errorf("the manual lacks the need %s", name)
+		}
+	}
+	_, example, _ := strings.Cut(string(page), "```yaml\n")
+	example, _, _ = strings.Cut(example, "```")
+	text := inLine(byRecipe(t, surveyOf(t, own(example)), "mine", Lessons{}, 1).Nemesis[0].Steps...)
+	if !strings.Contains(text, "(end: mine-1; wait") {
+		t.Errorf("the example writes %s", text)
+	}
+}
