@@ -118,7 +118,8 @@ func (r *Runtime) deadRuns(
 	_ = mesh.Together(tasks...) // none fails
 	dead := make(map[string]bool)
 	for i, run := range names {
-		if dead[run] = alive[i] == ""; !dead[run] {
+		dead[run] = alive[i] == ""
+		if !dead[run] {
 			log("run %s is not removed: %s", run, alive[i])
 		}
 	}

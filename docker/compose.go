@@ -181,7 +181,8 @@ func (c *Cluster) startServices(ctx context.Context) error {
 		args = append(args, cluster.View{Nodes: c.project.ServiceNames(), Spares: c.spec.Spares}.Founders()...)
 	}
 	for _, n := range c.nodes {
-		if n.unstarted = slices.Contains(c.spec.Spares, n.name); n.unstarted {
+		n.unstarted = slices.Contains(c.spec.Spares, n.name)
+		if n.unstarted {
 			continue
 		}
 		next, err := n.attach(ctx)

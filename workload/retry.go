@@ -107,7 +107,8 @@ func OpenSession(ctx context.Context, dial Dial, nodes []string) (session uint64
 			refused.Add(node, "", err.Error())
 		}
 		pending.Seen(ctx, refused.ByNode())
-		if clock.Sleep(ctx, firstPause); ctx.Err() != nil {
+		clock.Sleep(ctx, firstPause)
+		if ctx.Err() != nil {
 			return 0, fmt.Errorf("open a session: %s", refused.ByNode())
 		}
 	}

@@ -61,7 +61,8 @@ func mergeEqual(all []checker.Worth) []checker.Worth {
 	times := make(map[checker.Worth]int)
 	var merged []checker.Worth
 	for _, w := range all {
-		if times[w]++; times[w] == 1 {
+		times[w]++
+		if times[w] == 1 {
 			merged = append(merged, w)
 		}
 	}

@@ -139,7 +139,8 @@ func (c *Checkup) ask(ctx context.Context, r request, timeout time.Duration) (re
 	if err == nil && answer.Type != history.OK {
 		c.refused.Add("", "", answer.reason())
 	}
-	if c.program.hear(); err == nil && c.program.unasked() != nil {
+	c.program.hear()
+	if err == nil && c.program.unasked() != nil {
 		err = broke("it wrote more than one line: %s", excerpt(c.program.unasked()))
 	}
 	return answer, err

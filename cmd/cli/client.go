@@ -63,7 +63,8 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 				return checkWithCluster(cmd, args[0], c)
 			}
 			var ok bool
-			if c.Workload, ok = workload.Find(name); !ok {
+			c.Workload, ok = workload.Find(name)
+			if !ok {
 				hint := strictyaml.DidYouMean(name, workload.Names())
 				return fmt.Errorf("unknown workload %q (%s)", name, hint)
 			}
@@ -72,7 +73,8 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 				return fmt.Errorf("%q: %w; put the command into a script", args[0], err)
 			}
 			c.Driver = &exec.Driver{Exec: command, Supports: operations}
-			if c.Workload.Mix = c.Driver.Operations().Mix(c.Workload); c.Workload.Mix == nil {
+			c.Workload.Mix = c.Driver.Operations().Mix(c.Workload)
+			if c.Workload.Mix == nil {
 				return fmt.Errorf("the workload %s needs other operations than %s", name, strings.Join(operations, ", "))
 			}
 			return checkAt(cmd, address, c)

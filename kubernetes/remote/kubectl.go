@@ -98,7 +98,8 @@ func (k kubectl) run(ctx context.Context, in io.Reader, args ...string) (string,
 }
 
 func failed(command string, err error, complaints string) error {
-	if complaints = strings.TrimSpace(complaints); complaints != "" {
+	complaints = strings.TrimSpace(complaints)
+	if complaints != "" {
 		return fmt.Errorf("%s: %s", command, complaints)
 	}
 	return fmt.Errorf("%s: %w", command, err)

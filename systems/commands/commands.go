@@ -163,7 +163,8 @@ func (l *led) leader(ctx context.Context, n cluster.Node) (string, error) {
 		return l.asks.Leader.Ask(ctx, n)
 	}
 	output, err := Run(ctx, n, *l.Commands().Leader)
-	if output = strings.TrimSpace(output); err != nil || output == "" {
+	output = strings.TrimSpace(output)
+	if err != nil || output == "" {
 		return "", err
 	}
 	leader, err := inline.FindNode(n, output)
