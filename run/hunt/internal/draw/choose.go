@@ -22,7 +22,7 @@ var ErrUnfit = errors.New("does not apply")
 
 // errRefused is the kind of ErrUnfit in which the scenario rejects the steps. A ring needs four
 // nodes, for example.
-var errRefused = fmt.Errorf("%w: the scenario refuses its steps", ErrUnfit)
+var errRefused = fmt.Errorf("%w: the scenario refuses a step", ErrUnfit)
 
 func unfit(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrUnfit, fmt.Sprintf(format, args...))

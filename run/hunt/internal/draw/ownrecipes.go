@@ -10,7 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"gopkg.in/yaml.v3"
+
 	"schism/configs/strictyaml"
+	"schism/nemesis"
 	"schism/scenario"
 )
 
@@ -76,7 +79,8 @@ func (s *Space) checkOwn(r *Recipe) error {
 			schedule(f.Steps).CheckIn(base.Nodes(), base.Layout(), 0, d)
 		}
 		if refusal != nil && d.Failures() == 0 {
-			d.Errorf("change them, or use --without "+r.Name, []any{&f.Steps}, "%s", reason(refusal))
+			d.Errorf("change the recipe, or use --without "+r.Name, []any{s.refusedStep(f.Steps, refusal), &f.Steps}, "%s",
+				reason(refusal))
 		}
 	})
 }
@@ -99,6 +103,28 @@ func (s *Space) alwaysRefuses(r *Recipe) (refusal error) {
 		}
 	}
 	return refusal
+}
+
+// refusedStep returns the first step for which the scenario has this refusal, or nil. It tries each
+// one alone and at any node, since it may refer to others.
+func (s *Space) refusedStep(list steps, refusal error) (found *step) {
+	each(list, func(one *step) {
+		for _, selector := range one.Selectors() {
+			if strings.HasPrefix(string(*selector), string(nemesis.NodesOfStep(""))) {
+				*selector = nemesis.One
+			}
+		}
+		alone := *one
+		if alone.Meanwhile != nil {
+			alone.Meanwhile, alone.For = nil, time.Second
+		}
+		text, _ := yaml.Marshal(schedule(steps{alone})) // it was read from YAML
+		_, err := s.Parse("nemesis=" + string(text))
+		if found == nil && err != nil && strings.HasSuffix(refusal.Error(), firstMistake(err)) {
+			found = one
+		}
+	})
+	return found
 }
 
 // checkSet reports the settings of a theme that the scenario rejects, unless it decides them

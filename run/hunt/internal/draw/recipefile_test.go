@@ -57,7 +57,8 @@ func TestOwnRecipe_Mistakes(t *testing.T) {
 		"steps:\n  - kill: one\n  - kill: nodes of a":              "mine.yaml:3:11: the schedule has no step named a",
 		"steps:\n  - kill: one\n  - end: a":                        "mine.yaml:3:10: no fault around this step",
 
-		"\nsteps: [{failpoint: {name: nowhere, at: one, action: crash}, for: 1s}]": "mine.yaml:2:8: the scenario refuses",
+		"steps:\n  - kill: one\n  - failpoint: {name: nowhere, at: one, action: crash}": "mine.yaml:3:5: the scenario",
+		"steps:\n  - {pause: one, name: a}\n  - {run: a (b, at: nodes of a}":            "mine.yaml:3:5: the scenario",
 	} {
 		if _, err := Survey(own(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: the error is %v, want %s", text, err, want)
