@@ -178,5 +178,3 @@ func copyFrom(path string, offset int64, to string) (err error) {
 }
 
 func faults(s *scenario.Scenario) []string { return causes.Faults(s) }
-
-func effects(kind string) []string { return causes.Effects(kind) }
