@@ -23,7 +23,8 @@ func LastRecipe(s nemesis.Schedule) (recipe string) {
 }
 
 // TimeOfRecipes returns how long each recipe had in a run: from each of its faults that struck to
-// the next fault, or to the end.
+// the next fault, or to the end. A fault that failed to strike has no time, but its recipe is
+// listed, since it has made the run vacuous.
 func TimeOfRecipes(s *scenario.Scenario, h *history.History) map[string]time.Duration {
 	recipes := make(map[string]string) // by the place of the step
 	for _, p := range s.Nemesis.Faults(s.Workload.Duration) {
@@ -37,5 +38,13 @@ func TimeOfRecipes(s *scenario.Scenario, h *history.History) map[string]time.Dur
 		}
 		times[recipes[f.Resolved().Step]] += next - f.Start
 	}
+	for _, f := range h.Faults {
+		recipe := recipes[f.Resolved().Step]
+		if f.Missed() && (recipe == "" || h.Halted != nil) { // the run has skipped the remaining faults
+			break
+		}
+		times[recipe] += 0
+	}
+	delete(times, "")
 	return times
 }

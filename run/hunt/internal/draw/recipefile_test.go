@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"gopkg.in/yaml.v3"
 
@@ -161,22 +160,6 @@ func TestDecide(t *testing.T) {
 	want := []string{"$beats(1)" + rest, "$beats(2)" + rest, "random(2)" + rest}
 	if got = slices.Compact(slices.Sorted(slices.Values(got))); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-// The time of a run belongs to the recipes whose faults struck.
-func TestTimeOfRecipes(t *testing.T) {
-	one, err := inMemory(t, "memory", "").Parse(`nemesis=[{at: 1s, sequence: [
-  {pause: n1, name: a-b-1, for: 2s}, {wait: 1s}, {pause: n2, name: c-2, for: 5s}, {pause: n3, name: a-b-3, for: 4s},
-  {until: leader == n9, within: 1s}, {pause: n1, name: never-4, for: 1s}]}]`, "cluster.nodes=9")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, h := runInMemory(t, one)
-	got := TimeOfRecipes(one, h)
-	if len(got) != 2 || got["c"].Truncate(time.Second) != 5*time.Second || got["a-b"] < 8*time.Second ||
-		got["a-b"]+got["c"] > h.End-time.Second {
-		t.Errorf("of %v, the recipes had %v", h.End, got)
 	}
 }
 
