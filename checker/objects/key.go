@@ -48,6 +48,8 @@ type key struct {
 	texts []string         // number of a value → its text
 	fails []op             // changing operations that failed
 	sums  sums             // for a counter: of all adds that may have happened
+
+	registers map[string]int32 // for a group: the name of a register → its number, to encode it only once
 }
 
 func byKey(h *history.History) []*key {
@@ -69,7 +71,7 @@ func byKey(h *history.History) []*key {
 // normalize leaves out failed operations, and reads without an answer. Changes with an unknown
 // outcome never return.
 func (k *key) normalize() {
-	k.ids = make(map[string]int32)
+	k.ids, k.registers = make(map[string]int32), make(map[string]int32)
 	k.ops = make([]op, 0, len(k.sources))
 	var o op // shared by all iterations, because its address escapes
 	for _, at := range k.sources {

@@ -115,7 +115,7 @@ func parseTxn(k *key, from *history.Operation, o *op) (bool, error) {
 			return false, fmt.Errorf("an append to %s: a group of registers supports only reads and writes; "+
 				"use the model list-append for lists", checker.ShowKey(m.Register))
 		}
-		a := access{writes: m.Kind == history.Writes, register: k.id(history.Encode(m.Register)), value: none}
+		a := access{writes: m.Kind == history.Writes, register: groupKey{k}.register(m.Register), value: none}
 		if history.Text(m.Value) != string(k.h.Header.Initial.Of(m.Register)) {
 			a.value = k.id(m.Value)
 		}
@@ -194,6 +194,16 @@ func (k groupKey) showRegister(register, value int32) string {
 		v = history.Value(k.texts[value])
 	}
 	return checker.ShowKey(name) + " = " + checker.ShowValue(v)
+}
+
+// register returns the number of a register.
+func (k groupKey) register(name string) int32 {
+	id, known := k.registers[name]
+	if !known {
+		id = k.id(history.Encode(name))
+		k.registers[name] = id
+	}
+	return id
 }
 
 func (k groupKey) plainName(register int32) (name string) {
