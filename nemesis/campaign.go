@@ -5,10 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
 	"schism/clock"
-	"schism/configs/strictyaml"
 	"schism/history"
 )
 
@@ -16,25 +13,19 @@ import (
 // the other nodes are newer. If a node wins, the fault had no effect.
 type CampaignInVain struct{ OfNodes }
 
-func decodeCampaignInVain(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &CampaignInVain{ofNodes("campaign-in-vain", n, d)}
-}
-
 // FromWithin marks a fault that needs Control.
 func (c *CampaignInVain) FromWithin() {}
 
 // Aim chooses the nodes.
 func (c *CampaignInVain) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, c.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return &lostCampaigns{victims: chosen}, nil
+	return &lostCampaigns{victims: chosen}, err
 }
 
 // lostCampaigns is the strike of CampaignInVain.
 type lostCampaigns struct {
 	victims
+	nothingToUndo
 	won, lost []string
 }
 
@@ -127,11 +118,4 @@ func (v *lostCampaigns) Bites(ctx context.Context, e *Env) (bool, string, error)
 	}
 	return len(v.lost) == len(v.nodes),
 		fmt.Sprintf("%d of %d campaigned, and none won", len(v.lost), len(v.nodes)), nil
-}
-
-func (v *lostCampaigns) Undo(context.Context, *Env) error { return nil }
-
-// Gone has nothing to measure.
-func (v *lostCampaigns) Gone(context.Context, *Env) (bool, string, error) {
-	return true, "nothing to undo", nil
 }

@@ -54,10 +54,7 @@ func (c *Clock) FromWithin() {}
 // Aim chooses the nodes.
 func (c *Clock) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, c.At)
-	if err != nil {
-		return nil, err
-	}
-	return &setRates{victims: chosen, rate: c.Rate}, nil
+	return &setRates{victims: chosen, rate: c.Rate}, err
 }
 
 // setRates is the strike of Clock.

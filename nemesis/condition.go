@@ -80,8 +80,7 @@ func (c *Condition) UnmarshalText(text []byte) error {
 		return nil
 	}
 	bare, region := bytes.CutPrefix(text, []byte(ofRegion))
-	switch t := test(bare); t {
-	case exists, changed:
+	if t := test(bare); t == exists || t == changed {
 		*c = Condition{region: region, test: t}
 		return nil
 	}
@@ -222,32 +221,44 @@ func (n *Nemesis) whyUnmet(c Condition, err error) history.Code {
 // conditionPoll is the time between two checks of a condition.
 const conditionPoll = 20 * time.Millisecond
 
-// await waits until the condition is true, and returns the leader at that moment. The error says
-// what was seen last.
-func (c Condition) await(
-	run context.Context, within time.Duration, leaders Leadership, known string,
-) (leader string, err error) {
+// poll repeats a test until it holds or returns an error. If the time is up first, the error says
+// what the test saw last.
+func poll(
+	run context.Context, within time.Duration, test func(context.Context) (seen string, holds bool, err error),
+) error {
 	ctx, cancel := clock.WithTimeout(run, within)
 	defer cancel()
-	ask, seen := leaders.Leader, "no leader was seen"
-	if c.region {
-		ask, seen = leaders.RegionLeader, "no region leader was seen"
-	}
 	for {
-		if leader, err = ask(ctx); err == nil {
-			if c.holds(leader, known) {
-				return leader, nil
-			}
-			seen = leader + " led last"
+		seen, holds, err := test(ctx)
+		if err != nil || holds {
+			return err
 		}
 		clock.Sleep(ctx, conditionPoll)
 		switch {
 		case run.Err() != nil:
-			return "", fmt.Errorf("the run ended before this became true: %s", seen)
+			return fmt.Errorf("the run ended before this became true: %s", seen)
 		case ctx.Err() != nil:
-			return "", fmt.Errorf("not true within %v: %s", within, seen)
+			return fmt.Errorf("%w %v: %s", errTooLate, within, seen)
 		}
 	}
+}
+
+// await waits until a condition about leaders is true, and returns the leader at that moment.
+func (c Condition) await(
+	ctx context.Context, within time.Duration, leaders Leadership, known string,
+) (leader string, err error) {
+	ask, seen := leaders.Leader, "no leader was seen"
+	if c.region {
+		ask, seen = leaders.RegionLeader, "no region leader was seen"
+	}
+	err = poll(ctx, within, func(ctx context.Context) (string, bool, error) {
+		now, err := ask(ctx)
+		if err == nil {
+			leader, seen = now, now+" led last"
+		}
+		return seen, err == nil && c.holds(now, known), nil
+	})
+	return leader, err
 }
 
 // fires counts the announcements on the board, after a mark, that match the condition.
@@ -257,24 +268,9 @@ func (c Condition) fires(b *Board, mark int) int {
 	}))
 }
 
-// awaitCondition waits for a condition that is not about leaders. The error says what was seen
-// last.
-func (n *Nemesis) awaitCondition(run context.Context, c Condition, bound time.Duration, mark int) error {
-	ctx, cancel := clock.WithTimeout(run, bound)
-	defer cancel()
-	for {
-		seen, holds, err := n.evaluate(ctx, c, mark)
-		if err != nil || holds {
-			return err
-		}
-		clock.Sleep(ctx, conditionPoll)
-		switch {
-		case run.Err() != nil:
-			return fmt.Errorf("the run ended before this became true: %s", seen)
-		case ctx.Err() != nil:
-			return fmt.Errorf("%w %v: %s", errTooLate, bound, seen)
-		}
-	}
+// awaitCondition waits for a condition that is not about leaders.
+func (n *Nemesis) awaitCondition(ctx context.Context, c Condition, within time.Duration, mark int) error {
+	return poll(ctx, within, func(ctx context.Context) (string, bool, error) { return n.evaluate(ctx, c, mark) })
 }
 
 // evaluate tests a condition once, and describes what it saw.

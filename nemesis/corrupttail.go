@@ -5,10 +5,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-
-	"gopkg.in/yaml.v3"
-
-	"schism/configs/strictyaml"
 )
 
 // CorruptTail flips a bit in the last record of the logs of stopped nodes. The record was written
@@ -17,17 +13,10 @@ import (
 // the damage is done.
 type CorruptTail struct{ OfNodes }
 
-func decodeCorruptTail(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &CorruptTail{ofNodes("corrupt-tail", n, d)}
-}
-
 // Aim chooses the nodes.
 func (c *CorruptTail) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, c.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return &corruptLogs{lastingDamage{victims: chosen}, make([]flip, len(chosen.nodes))}, nil
+	return &corruptLogs{lastingDamage{victims: chosen}, make([]flip, len(chosen.nodes))}, err
 }
 
 // corruptLogs is the strike of CorruptTail.

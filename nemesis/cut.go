@@ -64,22 +64,14 @@ func (as Arrows) MarshalYAML() (any, error) {
 	if len(as) == 1 {
 		return as[0].String(), nil
 	}
-	return flow(as.words()), nil
-}
-
-func (as Arrows) words() []string {
-	words := make([]string, len(as))
-	for i, a := range as {
-		words[i] = a.String()
-	}
-	return words
+	return flow(texts(as)), nil
 }
 
 func (as Arrows) String() string {
 	if len(as) == 1 {
 		return as[0].String()
 	}
-	return "[" + strings.Join(as.words(), ", ") + "]"
+	return inBrackets(as)
 }
 
 func (as Arrows) check(nodes []string, d *strictyaml.Document, outsiders ...string) {
@@ -142,11 +134,7 @@ func (as Arrows) links(
 	ctx context.Context, pick *Picker, one, both string,
 ) (links []cluster.Link, what string, err error) {
 	ends := as.ends()
-	groups := make([]Group, len(ends))
-	for i, s := range ends {
-		groups[i] = Group{s}
-	}
-	chosen, err := pick.Groups(ctx, groups)
+	chosen, err := pick.Groups(ctx, Group(ends).singles())
 	if err != nil {
 		return nil, "", err
 	}

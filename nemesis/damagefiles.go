@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/internal/nodeset"
@@ -54,10 +52,6 @@ func (f *DamageFiles) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 // RestoreDisk returns stopped nodes to the copies that CopyDisk has made, as a wrong backup does.
 type RestoreDisk struct{ OfNodes }
 
-func decodeRestoreDisk(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &RestoreDisk{ofNodes("restore-disk", n, d)}
-}
-
 // OnDisk marks a fault that needs disks that can fail.
 func (r *RestoreDisk) OnDisk() {}
 
@@ -68,10 +62,7 @@ func (r *RestoreDisk) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 
 func aimChange(ctx context.Context, pick *Picker, g Group, change cluster.DiskChange) (Strike, error) {
 	chosen, err := pick.victims(ctx, g)
-	if err != nil {
-		return nil, err
-	}
-	return &changeDisks{lastingDamage{victims: chosen}, change, make([]string, len(chosen.nodes))}, nil
+	return &changeDisks{lastingDamage{victims: chosen}, change, make([]string, len(chosen.nodes))}, err
 }
 
 // changeDisks is the strike of faults that change files for good.
@@ -104,25 +95,19 @@ func (c *changeDisks) Bites(context.Context, *Env) (bool, string, error) {
 // CopyDisk keeps copies of the disks of nodes, for RestoreDisk. The nodes go on.
 type CopyDisk struct{ OfNodes }
 
-func decodeCopyDisk(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &CopyDisk{ofNodes("copy-disk", n, d)}
-}
-
 // OnDisk marks a fault that needs disks that can fail.
 func (c *CopyDisk) OnDisk() {}
 
 // Aim chooses the nodes.
 func (c *CopyDisk) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, c.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return &copyDisks{victims: chosen}, nil
+	return &copyDisks{victims: chosen}, err
 }
 
 // copyDisks is the strike of CopyDisk. It does no harm.
 type copyDisks struct {
 	victims
+	nothingToUndo
 	copied bool
 }
 
@@ -136,10 +121,4 @@ func (c *copyDisks) Apply(ctx context.Context, e *Env) error {
 
 func (c *copyDisks) Bites(context.Context, *Env) (bool, string, error) {
 	return c.copied, "copied what was fsynced", nil
-}
-
-func (c *copyDisks) Undo(context.Context, *Env) error { return nil }
-
-func (c *copyDisks) Gone(context.Context, *Env) (bool, string, error) {
-	return true, "nothing to undo", nil
 }

@@ -19,20 +19,13 @@ import (
 // its timer stopped.
 type HoldElections struct{ OfNodes }
 
-func decodeHoldElections(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &HoldElections{ofNodes("hold-elections", n, d)}
-}
-
 // FromWithin marks a fault that needs Control.
 func (h *HoldElections) FromWithin() {}
 
 // Aim chooses the nodes.
 func (h *HoldElections) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, h.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return &holdTimers{victims: chosen, leaders: pick.leaders}, nil
+	return &holdTimers{victims: chosen, leaders: pick.leaders}, err
 }
 
 // holdTimers is the strike of HoldElections.
@@ -66,7 +59,7 @@ func (h *holdTimers) Apply(ctx context.Context, e *Env) error {
 			return err
 		}
 		if err := h.allowElection(ctx, e); err != nil {
-			_ = e.heldTimers.change(h.nodes, +1, func(_, _ []string) error { return nil }) // Undo decrements it
+			e.heldTimers.add(h.nodes, +1) // Undo decrements it
 			return err
 		}
 	}
@@ -182,10 +175,7 @@ func (f *Elect) FromWithin() {}
 // Aim chooses the node.
 func (f *Elect) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	next, err := pick.nextLeader(ctx, f.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return &election{next}, nil
+	return &election{next}, err
 }
 
 // election is the strike of Elect.

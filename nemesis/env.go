@@ -12,6 +12,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/nodeset"
 	"schism/nemesis/internal/clientlink"
 )
 
@@ -129,6 +130,13 @@ func (e *Env) start(ctx context.Context, node string) error {
 	})
 }
 
+// release ends one hold on each node that is down, and starts those that no other fault holds.
+func (e *Env) release(ctx context.Context, nodes []string) error {
+	return e.down.change(nodes, -1, func(_, changed []string) error {
+		return nodeset.Each(changed, func(node string) error { return e.start(ctx, node) })
+	})
+}
+
 func (e *Env) clocks() cluster.WallClocks {
 	if e.Clocks != nil {
 		return e.Clocks
@@ -175,6 +183,12 @@ const startPoll = 10 * time.Millisecond
 func (e *Env) running(ctx context.Context, node string) (bool, error) {
 	state, err := e.Cluster.State(ctx, node)
 	return err == nil && state != cluster.Stopped, err
+}
+
+// frozen asks the operating system whether the node's process is paused.
+func (e *Env) frozen(ctx context.Context, node string) (bool, error) {
+	state, err := e.Cluster.State(ctx, node)
+	return err == nil && state == cluster.Paused, err
 }
 
 // cut adds a hold on each link (by is +1) or removes one (-1). A link is cut while any fault holds

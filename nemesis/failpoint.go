@@ -75,10 +75,7 @@ func (f *Failpoint) FromWithin() {}
 // Aim chooses the nodes.
 func (f *Failpoint) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, f.At)
-	if err != nil {
-		return nil, err
-	}
-	return &trapNodes{spec: f, victims: chosen}, nil
+	return &trapNodes{spec: f, victims: chosen}, err
 }
 
 // trapNodes is the strike of Failpoint.
@@ -121,7 +118,7 @@ func (t *trapNodes) Apply(ctx context.Context, e *Env) error {
 		Peer: t.spec.Peer, Key: t.spec.Key,
 	}
 	if t.spec.Action == ActionCrash {
-		_ = e.down.change(t.nodes, +1, func(_, _ []string) error { return nil })
+		e.down.add(t.nodes, +1)
 	}
 	return nodeset.Each(t.nodes, func(node string) error {
 		own := trap

@@ -69,6 +69,15 @@ type Strike interface {
 	Gone(ctx context.Context, e *Env) (bool, string, error)
 }
 
+// nothingToUndo is the end of a strike that leaves nothing in force.
+type nothingToUndo struct{}
+
+func (nothingToUndo) Undo(context.Context, *Env) error { return nil }
+
+func (nothingToUndo) Gone(context.Context, *Env) (bool, string, error) {
+	return true, "nothing to undo", nil
+}
+
 // Course is a strike that continues after Apply, for example from node to node. Bites is called
 // again when Go returns.
 type Course interface {
@@ -104,20 +113,20 @@ type Kind struct {
 func Kinds() []Kind {
 	return []Kind{
 		{kindAdd, "start a spare or a removed node with an empty disk, and make it a member",
-			decodeChange(kindAdd), Form{Changes, 0, "$nodes"}, Traits{Like: kindReplace}},
+			decodeNodes[Change](kindAdd), Form{Changes, 0, "$nodes"}, Traits{Like: kindReplace}},
 		{"broken-disk", "make every read, write and fsync fail with an I/O error",
-			decodeBrokenDisk, Form{StopsNodes, 1, "$nodes"}, Traits{Includes: "kill", MayExit: true}},
+			decodeNodes[BrokenDisk]("broken-disk"), Form{StopsNodes, 1, "$nodes"}, Traits{Includes: "kill", MayExit: true}},
 		{"campaign-in-vain", "make nodes start elections, one after the other, which they must lose",
-			decodeCampaignInVain, Form{}, Traits{}},
+			decodeNodes[CampaignInVain]("campaign-in-vain"), Form{}, Traits{}},
 		{"clock", "make monotonic clocks run slower or faster: {at: leader, rate: 0.1}",
 			decodeFields[Clock], Form{StrainsNodes, 6, "{at: $nodes, rate: $rate}"}, Traits{Lingers: true}},
 		{"copy-disk", "copy the disks of nodes for restore-disk; the nodes keep running",
-			decodeCopyDisk, Form{}, Traits{}},
+			decodeNodes[CopyDisk]("copy-disk"), Form{}, Traits{}},
 		{"corrupt", "flip a bit in some packets, with valid checksums: {of: 10%, links: leader<->rest}",
 			decodeFields[Corrupt], Form{StrainsLinks, 1, "{of: $(5%|20%|50%), links: " + links + "}"},
 			Traits{OnRequest: true}},
-		{"corrupt-tail", "damage the last log record of stopped nodes, permanently", decodeCorruptTail, Form{},
-			Traits{}},
+		{"corrupt-tail", "damage the last log record of stopped nodes, permanently",
+			decodeNodes[CorruptTail]("corrupt-tail"), Form{}, Traits{}},
 		{"cut", "cut single links in one or both directions: [n1->n2, leader<->n3]",
 			decodeCut, Form{CutsLinks, 1, "$nodes$(<->|->)random(1)"}, Traits{Like: "partition"}},
 		{"damage-files", "damage files of stopped nodes, permanently: {at: n1, files: \"*.log\", how: flip-bit}",
@@ -129,12 +138,12 @@ func Kinds() []Kind {
 		{"failpoint", "crash, block, delay or fail a node at a named step: {name: append.after-fsync, at: leader, " +
 			"action: crash}", decodeFields[Failpoint], Form{}, Traits{}},
 		{"full-disk", "make disks run out of space",
-			decodeFullDisk, Form{StopsNodes, 1, "$nodes"},
+			decodeNodes[FullDisk]("full-disk"), Form{StopsNodes, 1, "$nodes"},
 			Traits{Like: "broken-disk", Includes: "kill", MayExit: true}},
 		{"hold-elections", "stop the election timers of nodes, so that they start no elections",
-			decodeHoldElections, Form{}, Traits{}},
+			decodeNodes[HoldElections]("hold-elections"), Form{}, Traits{}},
 		{"kill", "kill nodes with SIGKILL, and restart them with their data when the fault ends",
-			decodeKill, Form{StopsNodes, 4, "$nodes"}, Traits{}},
+			decodeNodes[Kill]("kill"), Form{StopsNodes, 4, "$nodes"}, Traits{}},
 		{"load", "change the total operation rate of the clients: 0/s",
 			decodeLoad, Form{StrainsNodes, 2, "$(0/s|4/s|2k/s)"}, Traits{Incidental: true}},
 		{"loss", "make links lose some of their packets: {of: 30%, links: leader<->rest}",
@@ -147,27 +156,28 @@ func Kinds() []Kind {
 			decodePartition, Form{CutsLinks, 8, "$([$nodes, rest]|[$($nodes|[$nodes, one]), rest]|$(halves|ring|bridge))"},
 			Traits{Isolation: "[$nodes, rest]"}},
 		{"pause", "freeze nodes as SIGSTOP does, and resume them when the fault ends",
-			decodePause, Form{StopsNodes, 2, "$nodes"}, Traits{Like: "partition"}},
+			decodeNodes[Pause]("pause"), Form{StopsNodes, 2, "$nodes"}, Traits{Like: "partition"}},
 		{"power-loss", "kill nodes and discard the writes that they did not fsync; restart them when the fault ends",
-			decodePowerLoss, Form{StopsNodes, 3, "$nodes"}, Traits{Includes: "kill"}},
+			decodeNodes[PowerLoss]("power-loss"), Form{StopsNodes, 3, "$nodes"}, Traits{Includes: "kill"}},
 		{"rate-limit", "limit the bandwidth of links: {to: 16KB/s, links: leader<->rest}",
 			decodeFields[RateLimit], Form{StrainsLinks, 1, "{to: $(4KB/s|16KB/s|64KB/s), links: " + links + "}"},
 			Traits{Like: "partition"}},
 		{kindRemove, "remove members from the cluster; they keep running",
-			decodeChange(kindRemove), Form{Changes, 0, "$nodes"}, Traits{Like: kindReplace}},
+			decodeNodes[Change](kindRemove), Form{Changes, 0, "$nodes"}, Traits{Like: kindReplace}},
 		{kindReplace, "remove members, wipe their disks, and add them again",
-			decodeChange(kindReplace), Form{Changes, 0, "$nodes"}, Traits{}},
-		{"restart", "kill nodes with SIGKILL and restart them at once", decodeRestart, Form{}, Traits{Like: "kill"}},
-		{"restore-disk", "roll the disks of stopped nodes back to the copy from copy-disk", decodeRestoreDisk, Form{},
-			Traits{}},
+			decodeNodes[Change](kindReplace), Form{Changes, 0, "$nodes"}, Traits{}},
+		{"restart", "kill nodes with SIGKILL and restart them at once",
+			decodeNodes[Restart]("restart"), Form{}, Traits{Like: "kill"}},
+		{"restore-disk", "roll the disks of stopped nodes back to the copy from copy-disk",
+			decodeNodes[RestoreDisk]("restore-disk"), Form{}, Traits{}},
 		{"rolling-restart", "restart nodes one after the other, each after the previous one is back",
-			decodeRolling, Form{Maintains, 1, "$nodes"}, Traits{Like: "kill"}},
+			decodeNodes[RollingRestart]("rolling-restart"), Form{Maintains, 1, "$nodes"}, Traits{Like: "kill"}},
 		{"run", "run a command on a node; it must succeed: {command: pg_ctl promote -D /data, at: n2, within: 10s}",
 			decodeFields[Run], Form{}, Traits{}},
 		{"slow-disk", "make each fsync take longer: {at: leader, by: 500ms}",
 			decodeFields[SlowDisk], Form{StrainsNodes, 2, "{at: $nodes, by: $time}"}, Traits{Incidental: true}},
 		{"torn-power-loss", "a power loss that keeps a random part of the writes without fsync, as real disks can",
-			decodeTornPowerLoss, Form{}, Traits{Includes: "power-loss"}},
+			decodeNodes[tornPowerLoss]("torn-power-loss"), Form{}, Traits{Includes: "power-loss"}},
 		{"transfer", "make the leader transfer its leadership to another node",
 			decodeTransfer, Form{Maintains, 4, "one-follower"}, Traits{}},
 		{"upgrade", "restart nodes with another version or other settings, which stay: {at: all, to: NAME}",
@@ -178,11 +188,14 @@ func Kinds() []Kind {
 	}
 }
 
-// decodeFields reads a fault that is described by the fields of F.
-func decodeFields[F any, P interface {
+// faultPointer is *F, which is a fault.
+type faultPointer[F any] interface {
 	*F
 	Fault
-}](n *yaml.Node, d *strictyaml.Document) Fault {
+}
+
+// decodeFields reads a fault that is described by the fields of F.
+func decodeFields[F any, P faultPointer[F]](n *yaml.Node, d *strictyaml.Document) Fault {
 	f := P(new(F))
 	d.Value(n, f)
 	return f

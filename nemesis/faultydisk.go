@@ -1,14 +1,12 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
-
-	"gopkg.in/yaml.v3"
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
@@ -20,17 +18,9 @@ import (
 // removed. The nodes restart when the fault ends.
 type FullDisk struct{ OfNodes }
 
-func decodeFullDisk(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &FullDisk{ofNodes("full-disk", n, d)}
-}
-
 // BrokenDisk makes the disks of nodes answer with I/O errors. The nodes restart when the fault
 // ends.
 type BrokenDisk struct{ OfNodes }
-
-func decodeBrokenDisk(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &BrokenDisk{ofNodes("broken-disk", n, d)}
-}
 
 // SlowDisk makes each fsync of nodes take longer.
 type SlowDisk struct {
@@ -81,10 +71,7 @@ func (s *SlowDisk) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 
 func aimDisks(ctx context.Context, pick *Picker, g Group, fault cluster.DiskFault) (Strike, error) {
 	chosen, err := pick.victims(ctx, g)
-	if err != nil {
-		return nil, err
-	}
-	return &failDisks{chosen, fault}, nil
+	return &failDisks{chosen, fault}, err
 }
 
 // failDisks is the strike of all faults that leave the content of the disks as it is.
@@ -118,8 +105,8 @@ func (f *failDisks) Before(ctx context.Context, e *Env) error {
 // Apply lets the nodes exit, unless their disks are only slow.
 func (f *failDisks) Apply(ctx context.Context, e *Env) error {
 	if f.fault.Slow == 0 {
-		_ = e.down.change(f.nodes, +1, func(_, _ []string) error { return nil })
-		_ = e.badDisks.change(f.nodes, +1, func(_, _ []string) error { return nil })
+		e.down.add(f.nodes, +1)
+		e.badDisks.add(f.nodes, +1)
 	}
 	return f.hold(ctx, e, +1)
 }
@@ -164,7 +151,8 @@ func (f *failDisks) Undo(ctx context.Context, e *Env) error {
 	if err != nil || f.fault.Slow > 0 {
 		return err
 	}
-	err = e.down.change(f.nodes, -1, func(_, changed []string) error {
+	defer e.badDisks.add(f.nodes, -1)
+	return e.down.change(f.nodes, -1, func(_, changed []string) error {
 		return nodeset.Each(changed, func(node string) error {
 			if err := e.Cluster.KillNode(ctx, node); err != nil {
 				return err
@@ -172,7 +160,6 @@ func (f *failDisks) Undo(ctx context.Context, e *Env) error {
 			return e.start(ctx, node)
 		})
 	})
-	return errors.Join(err, e.badDisks.change(f.nodes, -1, func(_, _ []string) error { return nil }))
 }
 
 // Gone writes to each disk at which no other fault has the same effect. That one proves its
@@ -206,14 +193,11 @@ func testDisks(ctx context.Context, e *Env, nodes []string, wanted func(cluster.
 			return false, "", err
 		}
 		all = all && wanted(seen)
-		said := seen.Error
-		if said == "" {
-			said = fmt.Sprintf("fsync took %v", seen.Took.Round(time.Millisecond))
-		}
-		words = append(words, node+": "+said)
+		took := fmt.Sprintf("fsync took %v", seen.Took.Round(time.Millisecond))
+		words = append(words, node+": "+cmp.Or(seen.Error, took))
 	}
 	return all, strings.Join(words, "; "), nil
 }
 
 // BadDisk reports whether a fault has filled or broken the node's disk. The node may exit then.
-func (e *Env) BadDisk(node string) bool { return len(e.badDisks.free([]string{node})) == 0 }
+func (e *Env) BadDisk(node string) bool { return e.badDisks.holds(node) }

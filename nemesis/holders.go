@@ -55,6 +55,8 @@ func (a *namedOperations) find(name string) (Question, error) {
 	return q, nil
 }
 
+func (q Question) wrote(e LogEntry) bool { return history.Text(e.Value) == history.Text(q.Value) }
+
 // indexOf returns the position of an operation's entry in a node's log.
 func (e *Env) indexOf(ctx context.Context, node, name string) (uint64, error) {
 	q, err := e.operations.find(name)
@@ -65,10 +67,8 @@ func (e *Env) indexOf(ctx context.Context, node, name string) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	for _, entry := range entries {
-		if history.Text(entry.Value) == history.Text(q.Value) {
-			return entry.Index, nil
-		}
+	if i := slices.IndexFunc(entries, q.wrote); i >= 0 {
+		return entries[i].Index, nil
 	}
 	return 0, fmt.Errorf("%s holds no entry of %s", node, name)
 }
@@ -95,8 +95,7 @@ func (e *Env) holders(ctx context.Context, name string) (history.Holders, error)
 			return nil
 		}
 		entries, err := e.Control.Durable(ctx, node, q.Key)
-		holds[i] = slices.ContainsFunc(entries,
-			func(entry LogEntry) bool { return history.Text(entry.Value) == history.Text(q.Value) })
+		holds[i] = slices.ContainsFunc(entries, q.wrote)
 		return err
 	})
 	for i, node := range nodes {

@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
-	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/nodeset"
 )
@@ -16,10 +13,6 @@ import (
 // ends.
 type Kill struct{ OfNodes }
 
-func decodeKill(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &Kill{ofNodes("kill", n, d)}
-}
-
 // Aim chooses the nodes.
 func (k *Kill) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	return aimKill(ctx, pick, k.Nodes)
@@ -27,16 +20,11 @@ func (k *Kill) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 
 func aimKill(ctx context.Context, pick *Picker, g Group) (*killNodes, error) {
 	chosen, err := pick.victims(ctx, g)
-	if err != nil {
-		return nil, err
-	}
-	return &killNodes{chosen}, nil
+	return &killNodes{chosen}, err
 }
 
 // killNodes is the strike of Kill.
-type killNodes struct {
-	victims
-}
+type killNodes struct{ victims }
 
 func (k *killNodes) Describe() history.Fault { return k.struckBy(history.Down) }
 
@@ -44,7 +32,7 @@ func (k *killNodes) Describe() history.Fault { return k.struckBy(history.Down) }
 // not so for one that is being added or upgraded, because the kill keeps it down for longer. Nor is
 // it for one that another fault keeps down, as long as some of the nodes are left to kill.
 func (k *killNodes) Before(ctx context.Context, e *Env) error {
-	down, err := k.filter(ctx, e, false)
+	down, err := where(ctx, k.nodes, e.running, false)
 	some := len(down) < len(k.nodes)
 	down = e.changing.free(down)
 	if some && len(down) > 0 {
@@ -65,7 +53,7 @@ func (k *killNodes) Apply(ctx context.Context, e *Env) error {
 }
 
 func (k *killNodes) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	alive, err := k.filter(ctx, e, true)
+	alive, err := where(ctx, k.nodes, e.running, true)
 	if err != nil {
 		return false, "", err
 	}
@@ -76,15 +64,13 @@ func (k *killNodes) Bites(ctx context.Context, e *Env) (bool, string, error) {
 }
 
 func (k *killNodes) Undo(ctx context.Context, e *Env) error {
-	return e.down.change(k.nodes, -1, func(_, changed []string) error {
-		return nodeset.Each(changed, func(node string) error { return e.start(ctx, node) })
-	})
+	return e.release(ctx, k.nodes)
 }
 
 // Gone checks that all nodes run, except those that another fault or a damaged log keeps down.
 func (k *killNodes) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	due := e.mustRun(k.nodes)
-	down, err := (&killNodes{victims{nodes: due}}).filter(ctx, e, false)
+	down, err := where(ctx, due, e.running, false)
 	if err != nil {
 		return false, "", err
 	}
@@ -97,27 +83,8 @@ func (k *killNodes) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	return true, fmt.Sprintf("%d of %d processes running again%s", len(due), len(k.nodes), e.refusals(k.nodes)), nil
 }
 
-// filter returns those of the nodes that are running, or those that are not.
-func (k *killNodes) filter(ctx context.Context, e *Env, running bool) ([]string, error) {
-	var nodes []string
-	for _, node := range k.nodes {
-		up, err := e.running(ctx, node)
-		if err != nil {
-			return nil, err
-		}
-		if up == running {
-			nodes = append(nodes, node)
-		}
-	}
-	return nodes, nil
-}
-
 // Restart ends nodes with SIGKILL and starts them again at once.
 type Restart struct{ OfNodes }
-
-func decodeRestart(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &Restart{ofNodes("restart", n, d)}
-}
 
 // Aim chooses the nodes. The strike is a kill, but the step has no length, so it ends at once.
 func (r *Restart) Aim(ctx context.Context, pick *Picker) (Strike, error) {

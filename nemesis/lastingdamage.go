@@ -55,9 +55,7 @@ func (l *lastingDamage) Undo(ctx context.Context, e *Env) error {
 	if !l.held {
 		return nil
 	}
-	return e.down.change(l.nodes, -1, func(_, changed []string) error {
-		return nodeset.Each(changed, func(node string) error { return e.start(ctx, node) })
-	})
+	return e.release(ctx, l.nodes)
 }
 
 // Gone checks that all nodes run that can. Nothing repairs the damage.

@@ -1,6 +1,8 @@
 package nemesis
 
 import (
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -63,18 +65,18 @@ func (l *ledger[T]) change(things []T, by int, act func(held, changed []T) error
 			delete(l.count, t)
 		}
 	}
-	held := make([]T, 0, len(l.count))
-	for t := range l.count {
-		held = append(held, t)
-	}
-	return act(held, changed)
+	return act(slices.AppendSeq([]T{}, maps.Keys(l.count)), changed)
+}
+
+// add adds by to the counts, and sends no order.
+func (l *ledger[T]) add(things []T, by int) {
+	_ = l.change(things, by, func(_, _ []T) error { return nil })
 }
 
 // hold holds some things until release is called.
 func (l *ledger[T]) hold(things []T) (release func()) {
-	nothing := func(_, _ []T) error { return nil }
-	_ = l.change(things, +1, nothing)
-	return func() { _ = l.change(things, -1, nothing) }
+	l.add(things, +1)
+	return func() { l.add(things, -1) }
 }
 
 // free returns those things that no fault holds.

@@ -134,11 +134,7 @@ func (c *changeLoad) Bites(_ context.Context, e *Env) (bool, string, error) {
 	if c.rate == 0 {
 		holds = sent == 0
 	}
-	noun := "operations"
-	if sent == 1 {
-		noun = "operation"
-	}
-	return holds, fmt.Sprintf("the clients sent %d %s in %v", sent, noun, span.Round(10*time.Millisecond)), nil
+	return holds, fmt.Sprintf("the clients sent %s in %v", count(sent, "operation"), span.Round(10*time.Millisecond)), nil
 }
 
 func (c *changeLoad) Undo(_ context.Context, e *Env) error {

@@ -9,10 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"gopkg.in/yaml.v3"
-
 	"schism/clock"
-	"schism/configs/strictyaml"
 	"schism/history"
 )
 
@@ -26,10 +23,6 @@ const (
 	kindRemove  = "remove"
 	kindReplace = "replace"
 )
-
-func decodeChange(kind string) func(*yaml.Node, *strictyaml.Document) Fault {
-	return func(n *yaml.Node, d *strictyaml.Document) Fault { return &Change{ofNodes(kind, n, d)} }
-}
 
 // ChangesMembers reports whether a step adds or removes members.
 func (s Schedule) ChangesMembers() bool { return has[*Change](s) }

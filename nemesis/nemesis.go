@@ -361,9 +361,8 @@ func (l *life) awaitGone(ctx context.Context) (gone bool, seen string, err error
 func (l *life) record(kind history.Kind, phase history.Phase, bit *bool, proof string, failure error) error {
 	f := history.Fault{ID: l.id, Phase: phase, Text: l.text, Bit: bit, Proof: strictyaml.Mask(proof)}
 	if phase == history.FaultStart {
-		id, text := f.ID, f.Text
 		f = l.facts
-		f.ID, f.Phase, f.Text, f.Step = id, phase, text, l.place
+		f.ID, f.Phase, f.Text, f.Step = l.id, phase, l.text, l.place
 	}
 	if phase == history.FaultProof && !*bit {
 		f.Code, f.Bypass = l.code, strictyaml.Mask(l.bypass.way)

@@ -23,6 +23,11 @@ func ofNodes(kind string, n *yaml.Node, d *strictyaml.Document) OfNodes {
 	return f
 }
 
+// decodeNodes returns the function that reads a fault F, which has nothing but nodes.
+func decodeNodes[F ~struct{ OfNodes }, P faultPointer[F]](kind string) func(*yaml.Node, *strictyaml.Document) Fault {
+	return func(n *yaml.Node, d *strictyaml.Document) Fault { return P(&F{ofNodes(kind, n, d)}) }
+}
+
 // Kind is the name of the fault.
 func (f *OfNodes) Kind() string { return f.kind }
 
@@ -65,4 +70,21 @@ func (v *victims) struckBy(effects ...history.Effect) history.Fault {
 func (p *Picker) victims(ctx context.Context, g Group) (victims, error) {
 	nodes, err := p.Nodes(ctx, g)
 	return victims{nodes, p.Targets()}, err
+}
+
+// where asks the nodes in turn, and returns those whose answer is the wanted one. It stops at the
+// first error.
+func where(
+	ctx context.Context, nodes []string, ask func(context.Context, string) (bool, error), want bool,
+) (found []string, err error) {
+	for _, node := range nodes {
+		is, err := ask(ctx, node)
+		if err != nil {
+			return nil, err
+		}
+		if is == want {
+			found = append(found, node)
+		}
+	}
+	return found, nil
 }

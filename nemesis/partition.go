@@ -51,13 +51,7 @@ func isSelector(word string) bool {
 
 func (p *Partition) Kind() string { return "partition" }
 
-func (p *Partition) String() string {
-	words := make([]string, len(p.Groups))
-	for i, g := range p.Groups {
-		words[i] = g.String()
-	}
-	return "partition: [" + strings.Join(words, ", ") + "]"
-}
+func (p *Partition) String() string { return "partition: " + inBrackets(p.Groups) }
 
 // MarshalYAML writes the groups.
 func (p *Partition) MarshalYAML() (any, error) { return flow(p.Groups), nil }
@@ -141,7 +135,6 @@ func between(from, to []string) []cluster.Link {
 type cutLinks struct {
 	fault history.Fault
 	links []cluster.Link
-	fresh []cluster.Link // links that no other fault held when this one struck
 }
 
 func (c *cutLinks) Describe() history.Fault {
@@ -155,16 +148,11 @@ func (c *cutLinks) Describe() history.Fault {
 // Before checks that an answer arrives over every link that is about to be cut: a link that was
 // already silent would seem to prove the cut.
 func (c *cutLinks) Before(ctx context.Context, e *Env) error {
-	c.fresh = e.cuts.free(c.links)
-	silent := c.fresh
+	silent := e.cuts.free(c.links)
 	for range beforeTries {
-		answered, err := e.Cluster.Probe(ctx, silent, probeWait+e.lateness(silent, nil))
-		if err != nil {
+		var err error
+		if silent, err = e.probe(ctx, silent, false); err != nil || len(silent) == 0 {
 			return err
-		}
-		silent = pick(silent, answered, false)
-		if len(silent) == 0 {
-			return nil
 		}
 	}
 	return fmt.Errorf("%s already silent before the cut", linksText(silent))
@@ -177,11 +165,11 @@ const beforeTries = 4
 func (c *cutLinks) Apply(ctx context.Context, e *Env) error { return e.cut(ctx, c.links, +1) }
 
 func (c *cutLinks) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	answered, err := e.Cluster.Probe(ctx, c.links, probeWait+e.lateness(c.links, nil))
+	open, err := e.probe(ctx, c.links, true)
 	if err != nil {
 		return false, "", err
 	}
-	if open := pick(c.links, answered, true); len(open) > 0 {
+	if len(open) > 0 {
 		return false, fmt.Sprintf("%d of %d links silent; %s still open", len(c.links)-len(open), len(c.links),
 			linksText(open)), nil
 	}
@@ -192,24 +180,20 @@ func (c *cutLinks) Undo(ctx context.Context, e *Env) error { return e.cut(ctx, c
 
 func (c *cutLinks) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	free := e.cuts.free(c.links)
-	answered, err := e.Cluster.Probe(ctx, free, probeWait+e.lateness(free, nil))
+	silent, err := e.probe(ctx, free, false)
 	if err != nil {
 		return false, "", err
 	}
-	if silent := pick(free, answered, false); len(silent) > 0 {
+	if len(silent) > 0 {
 		return false, linksText(silent) + " still silent", nil
 	}
 	return true, fmt.Sprintf("%d of %d links work again", len(free), len(c.links)), nil
 }
 
-func pick(links []cluster.Link, answered map[cluster.Link]bool, want bool) []cluster.Link {
-	var picked []cluster.Link
-	for _, l := range links {
-		if answered[l] == want {
-			picked = append(picked, l)
-		}
-	}
-	return picked
+// probe returns those of the links that are open, or those that are silent.
+func (e *Env) probe(ctx context.Context, links []cluster.Link, open bool) ([]cluster.Link, error) {
+	answered, err := e.Cluster.Probe(ctx, links, probeWait+e.lateness(links, nil))
+	return slices.DeleteFunc(slices.Clone(links), func(l cluster.Link) bool { return answered[l] != open }), err
 }
 
 func linksText(links []cluster.Link) string {

@@ -5,10 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
-	"schism/cluster"
-	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/nodeset"
 )
@@ -17,23 +13,14 @@ import (
 // connections and data for a frozen node, and the node reads all of it when it continues.
 type Pause struct{ OfNodes }
 
-func decodePause(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &Pause{ofNodes("pause", n, d)}
-}
-
 // Aim chooses the nodes.
 func (p *Pause) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, p.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return &pauseNodes{chosen}, nil
+	return &pauseNodes{chosen}, err
 }
 
 // pauseNodes is the strike of Pause.
-type pauseNodes struct {
-	victims
-}
+type pauseNodes struct{ victims }
 
 func (p *pauseNodes) Describe() history.Fault { return p.struckBy(history.Paused) }
 
@@ -49,7 +36,7 @@ func (p *pauseNodes) Before(ctx context.Context, e *Env) error {
 			return fmt.Errorf("%s is down", node)
 		}
 	}
-	paused, err := p.filter(ctx, e, p.nodes, true)
+	paused, err := where(ctx, p.nodes, e.frozen, true)
 	if err == nil && len(paused) > 0 {
 		err = fmt.Errorf("%s is already paused", strings.Join(paused, ", "))
 	}
@@ -63,7 +50,7 @@ func (p *pauseNodes) Apply(ctx context.Context, e *Env) error {
 }
 
 func (p *pauseNodes) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	awake, err := p.filter(ctx, e, p.nodes, false)
+	awake, err := where(ctx, p.nodes, e.frozen, false)
 	if err != nil {
 		return false, "", err
 	}
@@ -77,8 +64,7 @@ func (p *pauseNodes) Bites(ctx context.Context, e *Env) (bool, string, error) {
 func (p *pauseNodes) Undo(ctx context.Context, e *Env) error {
 	return e.paused.change(p.nodes, -1, func(_, changed []string) error {
 		return nodeset.Each(changed, func(node string) error {
-			state, err := e.Cluster.State(ctx, node)
-			if err != nil || state != cluster.Paused {
+			if frozen, err := e.frozen(ctx, node); !frozen {
 				return err
 			}
 			return e.Cluster.ResumeNode(ctx, node)
@@ -88,7 +74,7 @@ func (p *pauseNodes) Undo(ctx context.Context, e *Env) error {
 
 func (p *pauseNodes) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	free := e.paused.free(p.nodes)
-	frozen, err := p.filter(ctx, e, free, true)
+	frozen, err := where(ctx, free, e.frozen, true)
 	if err != nil {
 		return false, "", err
 	}
@@ -101,19 +87,4 @@ func (p *pauseNodes) Gone(ctx context.Context, e *Env) (bool, string, error) {
 		}
 	}
 	return true, fmt.Sprintf("%d of %d nodes running again", len(free), len(p.nodes)), nil
-}
-
-// filter returns those of the nodes that are paused, or those that are not.
-func (p *pauseNodes) filter(ctx context.Context, e *Env, nodes []string, paused bool) ([]string, error) {
-	var found []string
-	for _, node := range nodes {
-		state, err := e.Cluster.State(ctx, node)
-		if err != nil {
-			return nil, err
-		}
-		if (state == cluster.Paused) == paused {
-			found = append(found, node)
-		}
-	}
-	return found, nil
 }

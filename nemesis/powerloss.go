@@ -6,10 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
 	"schism/cluster"
-	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/nodeset"
 )
@@ -18,28 +15,17 @@ import (
 // fsync. They start again with the rest when the fault ends.
 type PowerLoss struct{ OfNodes }
 
-func decodePowerLoss(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &PowerLoss{ofNodes("power-loss", n, d)}
-}
-
 // OnDisk marks a fault that needs disks that can fail.
 func (p *PowerLoss) OnDisk() {}
 
 // Aim chooses the nodes.
 func (p *PowerLoss) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, p.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return newCutPower(chosen, cluster.DiskChange{Do: cluster.LosePower}), nil
+	return newCutPower(chosen, cluster.DiskChange{Do: cluster.LosePower}), err
 }
 
 // tornPowerLoss is a power loss after which the disks have a random part of what was not fsynced.
 type tornPowerLoss struct{ OfNodes }
-
-func decodeTornPowerLoss(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &tornPowerLoss{ofNodes("torn-power-loss", n, d)}
-}
 
 // OnDisk marks a fault that needs disks that can fail.
 func (p *tornPowerLoss) OnDisk() {}
@@ -47,10 +33,7 @@ func (p *tornPowerLoss) OnDisk() {}
 // Aim chooses the nodes, and the seed for what survives.
 func (p *tornPowerLoss) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, p.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return newCutPower(chosen, cluster.DiskChange{Do: cluster.LosePowerTorn, Seed: pick.random.Uint64()}), nil
+	return newCutPower(chosen, cluster.DiskChange{Do: cluster.LosePowerTorn, Seed: pick.random.Uint64()}), err
 }
 
 func newCutPower(chosen victims, change cluster.DiskChange) *cutPower {

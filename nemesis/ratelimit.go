@@ -64,8 +64,6 @@ func (r *RateLimit) Check(nodes []string, d *strictyaml.Document) {
 	r.Links.check(nodes, d)
 }
 
-func (r *RateLimit) how() cluster.Impairment { return cluster.Impairment{Rate: int(r.To)} }
-
 // Aim chooses the nodes at the ends of the links.
 func (r *RateLimit) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	links, what, err := r.Links.links(ctx, pick, "→", "↔")
@@ -78,7 +76,7 @@ func (r *RateLimit) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	n := excess * int(r.To) / size
 	return &impairLinks{
 		fault: history.Fault{Targets: pick.Targets(), What: fmt.Sprintf("to %s on %s", r.To, what)},
-		links: links, how: r.how(),
+		links: links, how: cluster.Impairment{Rate: int(r.To)},
 		load:  cluster.Load{Messages: n, Size: size, Over: 400 * time.Millisecond, Wait: 600 * time.Millisecond},
 		bites: func(a cluster.Arrivals) bool { return a.Messages <= n/2 },
 	}, nil

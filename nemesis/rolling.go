@@ -7,10 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"gopkg.in/yaml.v3"
-
 	"schism/clock"
-	"schism/configs/strictyaml"
 	"schism/history"
 )
 
@@ -26,10 +23,6 @@ const hinderedBound = time.Second
 // [followers, leader] the leader comes last. `for` spreads the restarts over a time. They take
 // longer if the nodes need longer.
 type RollingRestart struct{ OfNodes }
-
-func decodeRolling(n *yaml.Node, d *strictyaml.Document) Fault {
-	return &RollingRestart{ofNodes("rolling-restart", n, d)}
-}
 
 // Aim chooses the nodes, in their order.
 func (r *RollingRestart) Aim(ctx context.Context, pick *Picker) (Strike, error) {

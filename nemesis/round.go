@@ -168,16 +168,12 @@ func (r *round) conditionEnded(step Step, known knownLeaders, unmet error) error
 
 // newLife creates the life of a fault, or of a condition or operation without a fault.
 func (n *Nemesis) newLife(step Step) *life {
-	l := &life{n: n, step: step, id: int(n.lastID.Add(1))}
-	switch {
-	case step.Ask != nil:
-		l.kind, l.text = "ask", step.String()
-		return l
-	case step.Fault == nil:
-		l.kind, l.text = "until", step.String()
-		return l
+	l := &life{n: n, step: step, id: int(n.lastID.Add(1)), kind: "until", text: step.String()}
+	if step.Ask != nil {
+		l.kind = "ask"
+	} else if step.Fault != nil {
+		l.kind, l.text = step.Fault.Kind(), step.Fault.String()
 	}
-	l.kind, l.text = step.Fault.Kind(), step.Fault.String()
 	return l
 }
 

@@ -62,6 +62,7 @@ func (r *Run) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 // command is the strike of Run.
 type command struct {
 	victims
+	nothingToUndo
 	run     *Run
 	took    time.Duration
 	output  string
@@ -110,10 +111,4 @@ func (c *command) Bites(context.Context, *Env) (bool, string, error) {
 		seen += ": " + said
 	}
 	return true, seen, nil
-}
-
-func (c *command) Undo(context.Context, *Env) error { return nil }
-
-func (c *command) Gone(context.Context, *Env) (bool, string, error) {
-	return true, "nothing to undo", nil
 }

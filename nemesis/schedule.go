@@ -285,17 +285,13 @@ func (e *Entry) checkLength(length time.Duration, d *strictyaml.Document) {
 }
 
 func (e Entry) String() string {
-	var words []string
-	for _, s := range e.Steps {
-		words = append(words, s.String())
-	}
 	text := fmt.Sprintf("at %v", e.At)
 	if e.Every > 0 {
 		text += fmt.Sprintf(" and every %v", e.Every)
 	} else if e.Times > 1 {
 		text += fmt.Sprintf(", %d times in a row:", e.Times)
 	}
-	return text + " " + strings.Join(words, ", then ")
+	return text + " " + strings.Join(texts(e.Steps), ", then ")
 }
 
 // String is the step on one line: "partition: [leader, rest], for 2s".

@@ -1,7 +1,6 @@
 package nemesis
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -183,81 +182,68 @@ func (s *Step) fault(f strictyaml.Field, known []string, d *strictyaml.Document)
 
 // MarshalYAML writes what DecodeYAML reads.
 func (e Entry) MarshalYAML() (any, error) {
-	n := mapping()
-	if err := add(n, "at", e.At.String()); err != nil {
-		return nil, err
-	}
+	fields := []any{"at", e.At.String()}
 	if e.Every > 0 {
-		if err := add(n, "every", e.Every.String()); err != nil {
-			return nil, err
-		}
+		fields = append(fields, "every", e.Every.String())
 	}
 	if e.Jitter > 0 {
-		if err := add(n, "jitter", e.Jitter.String()); err != nil {
-			return nil, err
-		}
+		fields = append(fields, "jitter", e.Jitter.String())
 	}
 	if e.Times > 0 {
-		if err := add(n, "times", e.Times); err != nil {
-			return nil, err
-		}
+		fields = append(fields, "times", e.Times)
 	}
-	if !e.Sequence {
-		return n, e.Steps[0].marshal(n)
+	if e.Sequence {
+		return mapping(append(fields, "sequence", e.Steps))
 	}
-	return n, add(n, "sequence", e.Steps)
+	return mapping(append(fields, e.Steps[0].fields()...))
 }
 
 // MarshalYAML writes what DecodeYAML reads.
-func (s Step) MarshalYAML() (any, error) {
-	n := mapping()
-	return n, s.marshal(n)
-}
+func (s Step) MarshalYAML() (any, error) { return mapping(s.fields()) }
 
-func (s Step) marshal(n *yaml.Node) error {
-	if s.Fault == nil && s.Until.moment != nil {
-		return s.marshalMoment(n)
-	}
-	if s.Fault != nil {
-		if err := add(n, s.Fault.Kind(), s.Fault); err != nil {
-			return err
+// fields returns the keys of the step, each followed by its value.
+func (s Step) fields() (fields []any) {
+	onlyMoment := s.Fault == nil && s.Until.moment != nil
+	if onlyMoment {
+		fields = []any{"until", s.Until.moment, "within", s.For.String()}
+		if s.End != "" {
+			fields = append(fields, "end", s.End)
 		}
+	} else if s.Fault != nil {
+		fields = []any{s.Fault.Kind(), s.Fault}
 	}
 	if s.Name != "" {
-		if err := add(n, "name", s.Name); err != nil {
-			return err
-		}
+		fields = append(fields, "name", s.Name)
 	}
-	span := "for"
 	switch {
+	case onlyMoment:
 	case s.Ask != nil:
-		return add(n, "ask", s.Ask)
+		return append(fields, "ask", s.Ask)
 	case s.End != "":
-		return add(n, "end", s.End)
+		return append(fields, "end", s.End)
 	case len(s.Meanwhile) > 0:
-		return add(n, "meanwhile", s.Meanwhile)
+		return append(fields, "meanwhile", s.Meanwhile)
 	case s.Until != Condition{}:
-		if err := add(n, "until", s.Until.written()); err != nil {
-			return err
-		}
-		span = "within"
+		return append(fields, "until", s.Until.written(), "within", s.For.String())
 	case s.Fault == nil:
-		span = "wait"
-	case s.For == 0:
-		return nil
+		return append(fields, "wait", s.For.String())
+	case s.For != 0:
+		return append(fields, "for", s.For.String())
 	}
-	return add(n, span, s.For.String())
+	return fields
 }
 
-func (s Step) marshalMoment(n *yaml.Node) error {
-	err := errors.Join(add(n, "until", s.Until.moment), add(n, "within", s.For.String()))
-	if s.End != "" {
-		err = errors.Join(err, add(n, "end", s.End))
+// mapping encodes a list in which each key is followed by its value.
+func mapping(fields []any) (*yaml.Node, error) {
+	n := &yaml.Node{Kind: yaml.MappingNode}
+	for _, field := range fields {
+		var encoded yaml.Node
+		if err := encoded.Encode(field); err != nil {
+			return nil, err
+		}
+		n.Content = append(n.Content, &encoded)
 	}
-	if s.Name != "" {
-		err = errors.Join(err, add(n, "name", s.Name))
-	}
-	return err
+	return n, nil
 }
 
 // flowFields writes the fields of a struct on one line. A MarshalYAML with a pointer receiver
@@ -276,18 +262,4 @@ func inOneLine(m yaml.Marshaler) string {
 		panic(fmt.Sprintf("nemesis: encode %+v: %v", m, err)) // it contains only words and numbers
 	}
 	return strings.TrimSpace(string(text))
-}
-
-func mapping() *yaml.Node { return &yaml.Node{Kind: yaml.MappingNode} }
-
-func add(n *yaml.Node, key string, value any) error {
-	var k, v yaml.Node
-	if err := k.Encode(key); err != nil {
-		return err
-	}
-	if err := v.Encode(value); err != nil {
-		return err
-	}
-	n.Content = append(n.Content, &k, &v)
-	return nil
 }

@@ -155,12 +155,11 @@ func (g Group) String() string {
 	if len(g) == 1 {
 		return string(g[0])
 	}
-	words := make([]string, len(g))
-	for i, s := range g {
-		words[i] = string(s)
-	}
-	return "[" + strings.Join(words, ", ") + "]"
+	return inBrackets(g)
 }
+
+// singles returns a group for each selector.
+func (g Group) singles() []Group { return slices.Collect(slices.Chunk(g, 1)) }
 
 func (g Group) check(nodes []string, d *strictyaml.Document) {
 	for i := range g {
@@ -168,14 +167,24 @@ func (g Group) check(nodes []string, d *strictyaml.Document) {
 	}
 }
 
+// texts returns each item of a list as it prints.
+func texts[T any](list []T) []string {
+	words := make([]string, len(list))
+	for i, item := range list {
+		words[i] = fmt.Sprint(item)
+	}
+	return words
+}
+
+func inBrackets[T any](list []T) string { return "[" + strings.Join(texts(list), ", ") + "]" }
+
 // flow encodes a list as YAML on one line.
 func flow[T any](list []T) *yaml.Node {
-	var n yaml.Node
-	if err := n.Encode(list); err != nil {
+	n, err := flowFields(list)
+	if err != nil {
 		panic(fmt.Sprintf("nemesis: encode %v: %v", list, err))
 	}
-	n.Style = yaml.FlowStyle
-	return &n
+	return n
 }
 
 // Picker chooses the nodes of one fault.
@@ -288,11 +297,7 @@ func (p *Picker) usual() []string {
 
 // inTurn chooses the nodes of a group, in the order of its selectors.
 func (p *Picker) inTurn(ctx context.Context, g Group) ([]string, error) {
-	each := make([]Group, len(g))
-	for i, s := range g {
-		each[i] = Group{s}
-	}
-	groups, err := p.Groups(ctx, each)
+	groups, err := p.Groups(ctx, g.singles())
 	return slices.Concat(groups...), err
 }
 

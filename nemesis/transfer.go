@@ -26,10 +26,7 @@ func (t *Transfer) FromWithin() {}
 // Aim chooses the node.
 func (t *Transfer) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	next, err := pick.nextLeader(ctx, t.Nodes)
-	if err != nil {
-		return nil, err
-	}
-	return &handOver{newLeader: next}, nil
+	return &handOver{newLeader: next}, err
 }
 
 // handOver is the strike of Transfer.

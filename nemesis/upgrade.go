@@ -95,7 +95,7 @@ func (u *upgradeNodes) turn(ctx context.Context, e *Env, nodes []string) error {
 		}
 		return err
 	})
-	err := errors.Join(stopping, (&killNodes{victims{nodes: nodes}}).Undo(ctx, e))
+	err := errors.Join(stopping, e.release(ctx, nodes))
 	for _, node := range nodes {
 		apart := ""
 		if err == nil && !e.Refused(node) {

@@ -68,10 +68,7 @@ func (w *WallClock) shift() cluster.ClockShift {
 // Aim chooses the nodes.
 func (w *WallClock) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, w.At)
-	if err != nil {
-		return nil, err
-	}
-	return &shiftClocks{chosen, w.shift()}, nil
+	return &shiftClocks{chosen, w.shift()}, err
 }
 
 // shiftClocks is the strike of WallClock.

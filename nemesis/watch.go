@@ -85,11 +85,11 @@ func (w *watch) begin(ctx context.Context, step *Step) error {
 func (w *watch) await(run context.Context, within time.Duration) (err error) {
 	ctx, cancel := clock.WithTimeout(run, within)
 	defer cancel()
-	poll, missing := linePoll, "wrote such a line"
+	interval, missing := linePoll, "wrote such a line"
 	if w.moment.call() != "" {
-		poll, missing = callPoll, "made such a call"
+		interval, missing = callPoll, "made such a call"
 	}
-	for ; ctx.Err() == nil; clock.Sleep(ctx, poll) {
+	for ; ctx.Err() == nil; clock.Sleep(ctx, interval) {
 		for _, node := range w.nodes {
 			w.saw, err = w.detectors[node].saw(ctx)
 			if w.saw != "" {
