@@ -26,7 +26,7 @@ func (s *Scenario) Asks() []*nemesis.Ask {
 
 // checkAsks reports operations of the schedule that the workload does not have.
 func checkAsks(s *Scenario, d *strictyaml.Document) {
-	kind, _ := workload.Find(s.Workload.Name) // another check reports an unknown workload
+	kind := s.Workload.kind()
 	for _, a := range s.Asks() {
 		if kind.Mix[a.F] == 0 {
 			d.Errorf("it has "+strings.Join(slices.Sorted(maps.Keys(kind.Mix)), ", "), []any{&a.F, a},
@@ -35,8 +35,8 @@ func checkAsks(s *Scenario, d *strictyaml.Document) {
 		if kind.Optional && kind.Model != history.ModelDeleteRegister && kind.Mix[a.F] > 0 {
 			d.Errorf("leave the step out", []any{&a.F, a}, "a schedule cannot ask for operations of the workload %s", kind.Name)
 		}
-		if a.Retry != "" && !slices.Contains(workload.Retries(), a.Retry) {
-			d.Errorf(strictyaml.DidYouMean(a.Retry, workload.Retries()), []any{&a.Retry, a}, "unknown retry mode %q", a.Retry)
+		if a.Retry != "" {
+			checkKnown(d, "unknown retry mode %q", &a.Retry, workload.Retries(), a)
 		}
 		if a.Retry == string(workload.RetryFresh) && a.F != history.Read && kind.Name != "" {
 			refuseFresh(kind, []any{&a.Retry, a}, d)
@@ -89,16 +89,15 @@ func checkNamed(s *Scenario, d *strictyaml.Document) {
 		name := &s.Require.Fired[i]
 		if !can {
 			d.Errorf("leave it out", []any{name}, "the system %s has no failpoints", s.Cluster.Name())
-		} else if !slices.Contains(system.Failpoints(), *name) {
-			d.Errorf(strictyaml.DidYouMean(*name, system.Failpoints()), []any{name}, "unknown failpoint %q", *name)
+		} else {
+			checkKnown(d, "unknown failpoint %q", name, system.Failpoints())
 		}
 	}
 }
 
 // Keys returns all keys that the workload or the schedule uses.
 func (s *Scenario) Keys() []string {
-	kind, _ := workload.Find(s.Workload.Name) // Parse has checked it
-	keys := kind.New(s.Workload.Options()).Keys()
+	keys := s.Workload.generator().Keys()
 	for _, a := range s.Asks() {
 		if !a.EveryKey && !slices.Contains(keys, a.Key) {
 			keys = append(slices.Clip(keys), a.Key)
@@ -131,8 +130,8 @@ func checkControl(s *Scenario, d *strictyaml.Document) {
 			d.Errorf("write control: true under cluster.options", at,
 				"%s: needs the control port of the nodes, which is switched off", step)
 		}
-		if f, ok := step.Fault.(*nemesis.Failpoint); ok && can && !slices.Contains(system.Failpoints(), f.Name) {
-			d.Errorf(strictyaml.DidYouMean(f.Name, system.Failpoints()), []any{&f.Name, f}, "unknown failpoint %q", f.Name)
+		if f, ok := step.Fault.(*nemesis.Failpoint); ok && can {
+			checkKnown(d, "unknown failpoint %q", &f.Name, system.Failpoints(), f)
 		}
 	})
 }

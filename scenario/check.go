@@ -11,7 +11,6 @@ import (
 	"schism/configs/strictyaml"
 	"schism/internal/lazy"
 	"schism/nemesis"
-	"schism/workload"
 )
 
 // checks returns the checks of a complete scenario. Each reports mistakes that decoding a single
@@ -28,6 +27,16 @@ func checks(s *Scenario) []func(*Scenario, *strictyaml.Document) {
 	return append(all, checkVariables)
 }
 
+// checkKnown reports a name that is not one of the known ones, with the nearest of them as a hint.
+// The format gets the name. It returns whether the name is known.
+func checkKnown[S ~string](d *strictyaml.Document, format string, name *S, known []string, around ...any) bool {
+	if slices.Contains(known, string(*name)) {
+		return true
+	}
+	d.Errorf(strictyaml.DidYouMean(string(*name), known), append([]any{name}, around...), format, *name)
+	return false
+}
+
 var scenarioName = lazy.Regexp(`^[a-z0-9][a-z0-9-]{0,59}$`)
 
 func checkName(s *Scenario, d *strictyaml.Document) {
@@ -38,9 +47,7 @@ func checkName(s *Scenario, d *strictyaml.Document) {
 }
 
 func checkRuntimeName(s *Scenario, d *strictyaml.Document) {
-	if runtime, names := &s.Cluster.Runtime, RuntimeNames(); !slices.Contains(names, *runtime) {
-		d.Errorf(strictyaml.DidYouMean(*runtime, names), []any{runtime}, "unknown runtime %q", *runtime)
-	}
+	checkKnown(d, "unknown runtime %q", &s.Cluster.Runtime, RuntimeNames())
 }
 
 func checkSize(s *Scenario, d *strictyaml.Document) {
@@ -83,11 +90,8 @@ func checkNames(s *Scenario, d *strictyaml.Document) {
 		d.Errorf("leave it out for the usual ones", []any{&s.Checks}, "a run without a check proves nothing")
 	}
 	for i := range s.Checks {
-		c, known := judge.FindCheck(s.Checks[i])
-		if !known {
-			d.Errorf(strictyaml.DidYouMean(s.Checks[i], judge.CheckNames()), []any{&s.Checks[i]}, "unknown check %q",
-				s.Checks[i])
-		}
+		checkKnown(d, "unknown check %q", &s.Checks[i], judge.CheckNames())
+		c, _ := judge.FindCheck(s.Checks[i])
 		if missing := s.lacks(c.Name); missing != "" {
 			d.Errorf(s.wayOut(missing, "leave it out"), []any{&s.Checks[i]},
 				"the check %s does not work with the system %s, which %s", c.Name, s.Cluster.Name(), missing)
@@ -99,15 +103,11 @@ func checkNames(s *Scenario, d *strictyaml.Document) {
 	}
 	for _, list := range [][]string{s.Expect.Anomalies, s.Expect.Allow} {
 		for i := range list {
-			if !slices.Contains(checker.AnomalyNames(), list[i]) {
-				d.Errorf(strictyaml.DidYouMean(list[i], checker.AnomalyNames()), []any{&list[i]}, "unknown anomaly %q", list[i])
-			}
+			checkKnown(d, "unknown anomaly %q", &list[i], checker.AnomalyNames())
 		}
 	}
 	for i := range s.Expect.Exits {
-		if node := &s.Expect.Exits[i]; !slices.Contains(s.Nodes(), *node) {
-			d.Errorf(strictyaml.DidYouMean(*node, s.Nodes()), []any{node}, "there is no node %q", *node)
-		}
+		checkKnown(d, "there is no node %q", &s.Expect.Exits[i], s.Nodes())
 	}
 	if len(s.Expect.Anomalies) > 0 && s.Expect.Verdict != checker.Invalid {
 		d.Errorf("verdict: invalid", []any{&s.Expect.Verdict, &s.Expect},
@@ -128,22 +128,19 @@ func checkRequire(s *Scenario, d *strictyaml.Document) {
 	})
 	if r := &s.Require; r.Retried < 0 {
 		d.Errorf("", []any{&r.Retried, r}, "a number of operations cannot be negative")
-	} else if none := s.Workload.Retry == "" || s.Workload.Retry == workload.RetryNone; r.Retried > 0 && none {
+	} else if r.Retried > 0 && !s.Workload.retries() {
 		d.Errorf("retry: same-identity, in the workload", []any{&r.Retried, r}, "clients that try once retry nothing")
 	}
 	checkNamed(s, d)
 	for i := range s.Require.Refused {
-		if node := &s.Require.Refused[i]; !slices.Contains(s.Nodes(), *node) {
-			d.Errorf(strictyaml.DidYouMean(*node, s.Nodes()), []any{node}, "there is no node %q", *node)
-		} else if !slices.ContainsFunc(kinds, nemesis.LeavesDamage) {
+		node := &s.Require.Refused[i]
+		if checkKnown(d, "there is no node %q", node, s.Nodes()) && !slices.ContainsFunc(kinds, nemesis.LeavesDamage) {
 			d.Errorf("add corrupt-tail: "+*node+" to the nemesis", []any{node}, "no fault damages the disk of %s", *node)
 		}
 	}
 	for i := range s.Require.During {
 		r := &s.Require.During[i]
-		if !slices.Contains(kinds, r.Fault) {
-			d.Errorf(strictyaml.DidYouMean(r.Fault, kinds), []any{&r.Fault, r}, "the nemesis has no fault %q", r.Fault)
-		}
+		checkKnown(d, "the nemesis has no fault %q", &r.Fault, kinds, r)
 		if r.Asked < 0 || r.OK < 0 || r.OKAtMost != nil && *r.OKAtMost < 0 {
 			d.Errorf("", []any{r}, "a number of operations cannot be negative")
 		}

@@ -75,7 +75,7 @@ type ClientSpec struct {
 // DecodeYAML reads the driver's name. chooseDriver reads its options, when the system is known.
 func (c *ClientSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 	fields := d.Fields(n)
-	if i := slices.IndexFunc(fields, func(f strictyaml.Field) bool { return f.Key.Value == "exec" }); i >= 0 {
+	if slices.ContainsFunc(fields, func(f strictyaml.Field) bool { return f.Key.Value == "exec" }) {
 		c.decodeProgram(n, fields, d)
 		return
 	}
@@ -130,9 +130,7 @@ func (c *ClientSpec) chooseDriver(system string, d *strictyaml.Document) {
 	if c.namedPort() != nil {
 		return
 	}
-	if c.Driver == "" {
-		c.Driver = system
-	}
+	c.Driver = cmp.Or(c.Driver, system)
 	if c.Driver == "" {
 		d.Errorf("write client: {driver: NAME}; known: "+strings.Join(driverNames(), ", ")+
 			"; or describe its requests: docs/clients.md", []any{c}, "schism does not know how clients talk to this program")
@@ -223,13 +221,11 @@ func checkProgram(s *Scenario, d *strictyaml.Document) {
 		program.CheckEnv(s.Nodes(), d)
 		program.CheckSpares(d)
 	}
-	switch names := s.Cluster.portNames(); {
-	case *port == "":
+	if names := s.Cluster.portNames(); *port == "" {
 		d.Errorf("write port: NAME", []any{s.Client.Options, &s.Client},
 			"the ports of the nodes are %s: which one do %s use?", strings.Join(names, ", "), who)
-	case !slices.Contains(names, *port):
-		d.Errorf(strictyaml.DidYouMean(*port, names), []any{port, s.Client.Options, &s.Client},
-			"the nodes have no port %q", *port)
+	} else {
+		checkKnown(d, "the nodes have no port %q", port, names, s.Client.Options, &s.Client)
 	}
 	const hint = "write none, or use a driver that has sessions"
 	if s.Workload.Retry == workload.RetrySame {

@@ -178,12 +178,12 @@ func asText(n *yaml.Node) *yaml.Node {
 
 // known reads the options of a system that schism knows.
 func (c *ClusterSpec) known(system, options *yaml.Node, d *strictyaml.Document) {
-	kind, ok := findSystem(c.System)
-	if !ok {
+	i := slices.Index(systemNames(), c.System)
+	if i < 0 {
 		d.Unknown(system, "system", systemNames())
 		return
 	}
-	c.Options = kind.New()
+	c.Options = table[i].New()
 	if options != nil {
 		d.Value(options, c.Options)
 	}
@@ -201,14 +201,11 @@ func withVersion(options *yaml.Node, version strictyaml.Field) *yaml.Node {
 
 // program reads the settings of a program. None of them can stand beside the name of a system.
 func (c *ClusterSpec) program(own, system *yaml.Node, d *strictyaml.Document) {
-	sources, given := slices.Clone(sourceFields), false
-	for _, f := range d.Fields(own) {
-		given = given || slices.Contains(sources, f.Key.Value)
-	}
-	if !given {
-		for _, f := range d.Fields(own) {
-			d.Unknown(f.Key, "field", append(sources, "runtime", "network", "nodes", "spares", "system", "options",
-				"upgrades", "name", "version"))
+	fields := d.Fields(own)
+	if !slices.ContainsFunc(fields, func(f strictyaml.Field) bool { return slices.Contains(sourceFields, f.Key.Value) }) {
+		for _, f := range fields {
+			d.Unknown(f.Key, "field", append(slices.Clone(sourceFields), "runtime", "network", "nodes", "spares", "system",
+				"options", "upgrades", "name", "version"))
 		}
 		return
 	}

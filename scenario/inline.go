@@ -81,12 +81,7 @@ func (g *schemer) requests() schema {
 	s := g.structure(reflect.TypeFor[inline.Driver]())
 	s["properties"].(schema)["follow"] = schema{"type": []string{"boolean", "string"}}
 	s["properties"].(schema)["port"] = nameOrNumber()
-	var some []schema
-	for _, name := range inline.Requests() {
-		some = append(some, schema{"required": []string{name}})
-	}
-	s["anyOf"] = some
-	return s
+	return requireOne(s, inline.Requests())
 }
 
 func nameOrNumber() schema { return schema{"type": []string{"integer", "string"}} }

@@ -49,19 +49,15 @@ func LiveLimits() checker.Limits {
 }
 
 // ModelName is the model of the workload, such as history.ModelSet.
-func (s *Scenario) ModelName() string {
-	kind, _ := workload.Find(s.Workload.Name) // Parse has checked it
-	return kind.Model
-}
+func (s *Scenario) ModelName() string { return s.Workload.kind().Model }
 
 func (w WorkloadSpec) Options() workload.Options {
 	return workload.Options{Keys: w.Keys, Mix: w.Mix.byF(), Aborts: int(w.Aborts), WriteOnce: int(w.WriteOnce)}
 }
 
 func (s *Scenario) Plan() judge.Plan {
-	kind, _ := workload.Find(s.Workload.Name) // Parse has checked it
 	p := judge.Plan{
-		Kinds: kind.New(s.Workload.Options()).Kinds(), Whole: true,
+		Kinds: s.Workload.generator().Kinds(), Whole: true,
 		Aborts:  s.Workload.Aborts > 0,
 		Require: s.Require.forChecker(),
 		Expect:  s.Expect, Choice: s.Choice,

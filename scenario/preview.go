@@ -24,8 +24,7 @@ type Preview struct {
 func (s *Scenario) Preview(seed uint64, operations int) *Preview {
 	s = s.Resolve("", seed)
 	p := &Preview{Scenario: s, Faults: s.Nemesis.Plan(s.Seed, s.Workload.Duration)}
-	kind, _ := workload.Find(s.Workload.Name) // Parse has checked the name
-	generator, random := kind.New(s.Workload.Options()), workload.Random(s.Seed)
+	generator, random := s.Workload.generator(), workload.Random(s.Seed)
 	for range operations {
 		p.Operations = append(p.Operations, generator.Next(random))
 	}

@@ -7,8 +7,8 @@
 package scenario
 
 import (
-	"crypto/rand"
-	"encoding/binary"
+	"cmp"
+	"math/rand/v2"
 	"time"
 
 	"gopkg.in/yaml.v3"
@@ -101,16 +101,10 @@ func (s *Scenario) Nodes() []string {
 // runtime and a seed of 0 keep those of the scenario.
 func (s *Scenario) Resolve(runtime string, seed uint64) *Scenario {
 	c := *s
-	if runtime != "" {
-		c.Cluster.Runtime = runtime
-	}
-	if seed != 0 {
-		c.Seed = seed
-	}
+	c.Cluster.Runtime = cmp.Or(runtime, c.Cluster.Runtime)
+	c.Seed = cmp.Or(seed, c.Seed)
 	for c.Seed == 0 {
-		var b [8]byte
-		_, _ = rand.Read(b[:])                            // it never fails
-		c.Seed = uint64(binary.LittleEndian.Uint32(b[:])) // short enough to be typed
+		c.Seed = uint64(rand.Uint32()) // short enough to be typed
 	}
 	if n := uint64(len(s.combinations)); n > 0 {
 		chosen := *s.combinations[c.Seed%n]
@@ -121,9 +115,7 @@ func (s *Scenario) Resolve(runtime string, seed uint64) *Scenario {
 }
 
 // Encode is the scenario as YAML. Load reads it back.
-func (s *Scenario) Encode() ([]byte, error) {
-	return yaml.Marshal(s)
-}
+func (s *Scenario) Encode() ([]byte, error) { return yaml.Marshal(s) }
 
 // Shortest is the minimum time for which clients send operations, if the run goes as planned.
 func (s *Scenario) Shortest() time.Duration {

@@ -196,8 +196,7 @@ type chooser interface{ Choices() map[string][]string }
 func (g *schemer) structure(t reflect.Type) schema {
 	properties := schema{}
 	own, _ := reflect.New(t).Interface().(chooser)
-	for i := range t.NumField() {
-		field := t.Field(i)
+	for field := range t.Fields() {
 		name, options, _ := strings.Cut(field.Tag.Get("yaml"), ",")
 		if options == "inline" {
 			maps.Copy(properties, g.structure(field.Type)["properties"].(schema))
@@ -320,13 +319,10 @@ func (g *schemer) step(others schema) schema {
 		"for": span, "wait": span, "within": span, "name": schema{"type": "string"},
 		"until": g.of(reflect.TypeFor[nemesis.Condition]()), "end": schema{"type": "string"},
 	}
-	needed := []string{"wait", "until", "end"} // one of them, or of the faults, or a sequence
+	needed := []string{"wait", "until", "end", "ask"} // one of them, or of the faults, or a sequence
 	properties["ask"] = g.ask()
 	properties["meanwhile"] = schema{"type": "array", "minItems": 1, "items": g.ref("step")}
-	needed = append(needed, "ask")
-	for name, s := range others {
-		properties[name] = s
-	}
+	maps.Copy(properties, others)
 	_, isEntry := others["sequence"]
 	if isEntry {
 		needed = append(needed, "sequence")
@@ -341,9 +337,13 @@ func (g *schemer) step(others schema) schema {
 		properties["at"] = g.ref("selector")
 		properties["run"] = schema{"anyOf": []any{properties["run"], g.of(reflect.TypeFor[templates.Command]())}}
 	}
-	s := object(properties)
+	return requireOne(object(properties), needed)
+}
+
+// requireOne makes an object need at least one of these fields.
+func requireOne(s schema, names []string) schema {
 	var some []schema
-	for _, name := range needed {
+	for _, name := range names {
 		some = append(some, schema{"required": []string{name}})
 	}
 	s["anyOf"] = some
@@ -381,11 +381,10 @@ func (g *schemer) partition() schema {
 }
 
 func portsSchema() schema {
-	number := schema{"type": "integer", "minimum": 1, "maximum": 65535}
 	return schema{
 		"description": "{client: 4222, peer: 6222}, or [client, peer] if templates give the program its ports",
 		"anyOf": []schema{
-			{"type": "object", "minProperties": 1, "additionalProperties": number},
+			{"type": "object", "minProperties": 1, "additionalProperties": port()},
 			{"type": "array", "minItems": 1, "items": schema{"type": "string"}},
 		},
 	}
@@ -407,10 +406,6 @@ func selectorSchema(node string) schema {
 // choices are the values of fields whose type does not list them.
 func choices() map[string]schema {
 	anomalies := enum(checker.AnomalyNames()...)
-	kinds := schema{"enum": []string{}}
-	for _, k := range nemesis.Kinds() {
-		kinds["enum"] = append(kinds["enum"].([]string), k.Name)
-	}
 	return map[string]schema{
 		"Scenario.name":      pattern(scenarioName().String(), "lower-case letters, digits and hyphens"),
 		"Scenario.checks":    enum(judge.CheckNames()...),
@@ -423,7 +418,7 @@ func choices() map[string]schema {
 		"Failpoint.action":   enum(nemesis.Actions()...),
 		"DamageFiles.how":    enum(nemesis.FileDamages()...),
 		"Require.fired":      enum(failpoints()...),
-		"During.fault":       kinds,
+		"During.fault":       enum(nemesis.KindNames()...),
 		"Expect.anomalies":   anomalies,
 		"Expect.allow":       anomalies,
 	}

@@ -70,15 +70,6 @@ func Systems() []SystemKind { return slices.Clone(table) }
 // the first scenario is read.
 func AddSystem(t SystemKind) { table = append(table, t) }
 
-func findSystem(name string) (SystemKind, bool) {
-	for _, t := range Systems() {
-		if t.Name == name {
-			return t, true
-		}
-	}
-	return SystemKind{}, false
-}
-
 func systemNames() []string {
 	var names []string
 	for _, t := range Systems() {

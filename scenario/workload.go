@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -77,23 +76,21 @@ func checkWorkload(s *Scenario, d *strictyaml.Document) {
 		}
 		d.Errorf(hint, []any{&w.Name, w}, "unknown workload %q", w.Name)
 	}
-	if loops := workload.Loops(); w.Loop != "" && !slices.Contains(loops, string(w.Loop)) {
-		d.Errorf(strictyaml.DidYouMean(string(w.Loop), loops), []any{&w.Loop, w}, "unknown loop %q", w.Loop)
+	if w.Loop != "" {
+		checkKnown(d, "unknown loop %q", &w.Loop, workload.Loops(), w)
 	}
 	if w.Loop == workload.Open && w.Rate == 0 {
 		d.Errorf("write rate: 100/s", []any{&w.Loop, w}, "an open loop needs a rate")
 	}
-	if modes := workload.Retries(); w.Retry != "" && !slices.Contains(modes, string(w.Retry)) {
-		d.Errorf(strictyaml.DidYouMean(string(w.Retry), modes), []any{&w.Retry, w}, "unknown retry mode %q", w.Retry)
+	if w.Retry != "" {
+		checkKnown(d, "unknown retry mode %q", &w.Retry, workload.Retries(), w)
 	}
-	if retries := w.Retry != "" && w.Retry != workload.RetryNone; w.Once != 0 && (w.Once < 0 || w.Once >= w.Clients ||
-		!retries) {
+	if w.Once != 0 && (w.Once < 0 || w.Once >= w.Clients || !w.retries()) {
 		d.Errorf("write retry: same-identity, and fewer than the clients", []any{&w.Once, w},
 			"once: %d needs other clients that retry", w.Once)
 	}
-	if w.Stop != "" && w.Stop != StopAfterFaults {
-		d.Errorf(strictyaml.DidYouMean(string(w.Stop), []string{string(StopAfterFaults)}), []any{&w.Stop, w},
-			"unknown value %q for stop", w.Stop)
+	if w.Stop != "" {
+		checkKnown(d, "unknown value %q for stop", &w.Stop, []string{string(StopAfterFaults)}, w)
 	}
 	if w.Clients < 1 || w.Clients > maxClients {
 		d.Errorf("", []any{&w.Clients, w}, "clients must be between 1 and %d, found %d", maxClients, w.Clients)
@@ -124,7 +121,7 @@ func checkWorkload(s *Scenario, d *strictyaml.Document) {
 	if w.Timeout <= 0 {
 		d.Errorf("write timeout: 1s", []any{&w.Timeout, w}, "timeout must be greater than 0")
 	}
-	if w.Attempt != 0 && (w.Attempt < 0 || w.Attempt > w.Timeout || w.Retry == "" || w.Retry == workload.RetryNone) {
+	if w.Attempt != 0 && (w.Attempt < 0 || w.Attempt > w.Timeout || !w.retries()) {
 		d.Errorf("write a part of the timeout, and retry: same-identity", []any{&w.Attempt, w},
 			"attempt: %v is for clients that try again before their timeout of %v", w.Attempt, w.Timeout)
 	}
@@ -139,6 +136,16 @@ func checkWorkload(s *Scenario, d *strictyaml.Document) {
 		}
 	}
 }
+
+// kind returns the workload. It is the zero value for an unknown name, which checkWorkload reports.
+func (w WorkloadSpec) kind() workload.Kind {
+	kind, _ := workload.Find(w.Name)
+	return kind
+}
+
+func (w WorkloadSpec) generator() workload.Generator { return w.kind().New(w.Options()) }
+
+func (w WorkloadSpec) retries() bool { return w.Retry != "" && w.Retry != workload.RetryNone }
 
 // Size returns the size of the values, or of the largest ones if their sizes are mixed.
 func (w WorkloadSpec) Size() (bytes int, mixed bool) {

@@ -32,9 +32,6 @@ func (o *Overlays) lay(d *Document) {
 		}
 		return
 	}
-	if all.Kind == yaml.MappingNode && len(all.Content) == 0 {
-		d.Fail(key, "remove the field", "%s is empty", o.Field)
-	}
 	var chosen *yaml.Node
 	for _, f := range d.Fields(all) {
 		o.names = append(o.names, f.Key.Value)
@@ -54,6 +51,7 @@ func (o *Overlays) lay(d *Document) {
 }
 
 // take removes a field from the document and returns its key and value, or nil if there is none.
+// It reports a field that is empty.
 func (d *Document) take(field string) (key, value *yaml.Node) {
 	at := yamlnode.Index(d.root, field)
 	if at < 0 {
@@ -61,5 +59,8 @@ func (d *Document) take(field string) (key, value *yaml.Node) {
 	}
 	key, value = d.root.Content[at], d.root.Content[at+1]
 	yamlnode.Drop(d.root, field)
+	if value.Kind == yaml.MappingNode && len(value.Content) == 0 {
+		d.Fail(key, "remove the field", "%s is empty", field)
+	}
 	return key, value
 }

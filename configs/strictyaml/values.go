@@ -57,10 +57,8 @@ func (d *Document) simple(n *yaml.Node, v reflect.Value) {
 		}
 	case v.Kind() == reflect.Bool:
 		d.boolean(n, v)
-	case v.CanInt():
+	case v.CanInt(), v.CanUint():
 		d.integer(n, v)
-	case v.CanUint():
-		d.unsigned(n, v)
 	case v.CanFloat():
 		d.float(n, v)
 	default:
@@ -162,33 +160,21 @@ func (d *Document) integer(n *yaml.Node, v reflect.Value) {
 	if !ok {
 		return
 	}
-	i, err := strconv.ParseInt(text, 10, v.Type().Bits())
-	if err != nil {
-		d.number(n, err)
-		return
+	var number any
+	var err error
+	if v.CanInt() {
+		number, err = strconv.ParseInt(text, 10, v.Type().Bits())
+	} else {
+		number, err = strconv.ParseUint(text, 10, v.Type().Bits())
 	}
-	v.SetInt(i)
-}
-
-func (d *Document) unsigned(n *yaml.Node, v reflect.Value) {
-	text, ok := d.scalar(n, "a whole number")
-	if !ok {
-		return
-	}
-	i, err := strconv.ParseUint(text, 10, v.Type().Bits())
-	if err != nil {
-		d.number(n, err)
-		return
-	}
-	v.SetUint(i)
-}
-
-func (d *Document) number(n *yaml.Node, err error) {
-	if errors.Is(err, strconv.ErrRange) {
+	switch {
+	case errors.Is(err, strconv.ErrRange):
 		d.Fail(n, "", "%s is out of range", n.Value)
-		return
+	case err != nil:
+		d.wrongType(n, "a whole number")
+	default:
+		v.Set(reflect.ValueOf(number).Convert(v.Type()))
 	}
-	d.wrongType(n, "a whole number")
 }
 
 func (d *Document) float(n *yaml.Node, v reflect.Value) {

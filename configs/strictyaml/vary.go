@@ -47,9 +47,6 @@ func (v *Vary) lay(d *Document, set []string) (rest []string) {
 	if key == nil {
 		return rest
 	}
-	if all.Kind == yaml.MappingNode && len(all.Content) == 0 {
-		d.Fail(key, "remove the field", "%s is empty", v.Field)
-	}
 	v.Combinations, v.Choice = 1, make(map[string]string)
 	for _, f := range d.Fields(all) {
 		if IsSet(f.Key.Value, set) {
