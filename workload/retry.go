@@ -47,13 +47,10 @@ type Limits struct {
 	Attempt time.Duration
 }
 
-// Limits on the attempts of one operation, within its timeout.
-const (
-	// minRounds is how often every node is tried before the client gives up, which also takes at
-	// least half of the timeout. The pause between rounds doubles, because an election takes many
-	// round trips.
-	minRounds = 12
-)
+// minRounds is how often every node is tried before the client gives up, which also takes at least
+// half of the timeout. The pause between rounds doubles, because an election takes many round
+// trips.
+const minRounds = 12
 
 // retrier is a client of all nodes. It stays with the node that answered last, tries the next one
 // after a failed attempt, and combines the answers to all attempts into one.

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,7 +76,8 @@ func (r *Runner) Open(ctx context.Context) {
 	r.seats = make([]seat, r.Clients)
 	var group sync.WaitGroup
 	for i := range r.seats {
-		if r.seats[i] = r.sit(i); !r.closed(r.seats[i]) {
+		r.seats[i] = r.sit(i)
+		if !r.closed(r.seats[i]) {
 			group.Go(func() { r.seats[i].open(ctx) })
 		}
 	}
@@ -106,8 +108,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	}
 	err := group.Wait()
 	if r.Loop == Open {
-		late := lateness(r.load.open, <-ended)
-		r.late = &late
+		r.late = new(lateness(r.load.open, <-ended))
 	}
 	return err
 }
@@ -268,9 +269,7 @@ func Do(rec Recorder, c Client, p history.Process, node string, op Op, timeout t
 	}
 	done := call
 	done.Kind, done.Error, done.Found = a.Kind, a.Error, a.Found
-	if a.Node != "" {
-		done.Node = a.Node
-	}
+	done.Node = cmp.Or(a.Node, node)
 	if a.Attempts > 1 {
 		done.Attempts = a.Attempts
 	}

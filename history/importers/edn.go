@@ -70,8 +70,7 @@ func (f *form) clone() *form {
 	if f == nil {
 		return nil
 	}
-	alone := *f
-	return &alone
+	return new(*f)
 }
 
 // ednReader reads forms from a text.

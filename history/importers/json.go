@@ -43,8 +43,7 @@ func valid(text []byte, from, to int) error {
 		return nil
 	}
 	err := json.Unmarshal(text[from:to], new(json.RawMessage))
-	var syntax *json.SyntaxError
-	if errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		from += max(0, int(syntax.Offset)-1)
 	}
 	return failAt(from, "invalid JSON: %w", err)

@@ -64,10 +64,7 @@ func isJepsenLog(head []byte) bool {
 // their continuation lines, such as those of a stack trace. After an event, a continuation line is
 // a part of its error. If it has none, the line may be a part of an event that was torn apart.
 func readJepsenLog(in io.Reader, m Model) (*Import, error) {
-	if m.Name == "" {
-		return nil, errNoModel
-	}
-	text, err := readAll(in)
+	text, err := readFor(m, in)
 	if err != nil {
 		return nil, err
 	}

@@ -118,10 +118,7 @@ type porcupineReader struct {
 }
 
 func readPorcupine(in io.Reader, m Model) (*Import, error) {
-	if m.Name == "" {
-		return nil, errNoModel
-	}
-	text, err := readAll(in)
+	text, err := readFor(m, in)
 	if err != nil {
 		return nil, err
 	}
@@ -279,7 +276,7 @@ func (p *porcupineReader) output(f *form, end *event) error {
 		end.value = fields["value"].clone()
 		switch {
 		case is("found", "false") || is("err", `"ErrNoKey"`):
-			end.value = &form{at: f.at, text: []byte("nil")}
+			end.value = nilAt(f.at)
 		case end.value == nil:
 			return failAt(f.at, "the Output has no field Value: %s", lowerCase)
 		case f.isNil() && end.time == math.MaxInt64:

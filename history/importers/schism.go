@@ -25,7 +25,8 @@ func readSchism(in io.Reader, m Model) (*Import, error) {
 	}
 	if m.Name == "" {
 		var known bool
-		if m, known = modelNamed(h.Header.Model); !known {
+		m, known = modelNamed(h.Header.Model)
+		if !known {
 			return nil, fmt.Errorf("line 1: unknown model %q in the header: use the program that added this model, or "+
 				"name another one, such as --model cas-register", h.Header.Model)
 		}
@@ -198,10 +199,7 @@ func readPorcupineKV(in io.Reader, m Model) (*Import, error) {
 
 // readMaps reads a text in which each event is a map, in EDN or in JSON.
 func readMaps(in io.Reader, m Model, json bool) ([]byte, []event, error) {
-	if m.Name == "" {
-		return nil, nil, errNoModel
-	}
-	text, err := readAll(in)
+	text, err := readFor(m, in)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -211,6 +209,14 @@ func readMaps(in io.Reader, m Model, json bool) ([]byte, []event, error) {
 		err = wellFormed(text, all)
 	}
 	return text, all, inEvent(text, all, err)
+}
+
+// readFor reads the text of a format that does not name its model.
+func readFor(m Model, in io.Reader) ([]byte, error) {
+	if m.Name == "" {
+		return nil, errNoModel
+	}
+	return readAll(in)
 }
 
 var errNoModel = errors.New("this format does not name the model: add it, such as --model cas-register")

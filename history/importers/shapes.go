@@ -113,9 +113,7 @@ func (a *assembler) transaction(f *form, asked bool) (history.Value, error) {
 func (a *assembler) balances(f *form) (history.Value, error) {
 	var accounts []string
 	var amounts []*form
-	if bare := f.withoutNamespace(); bare.kind == mapping {
-		f = &bare
-	}
+	f = new(f.withoutNamespace())
 	switch f.kind {
 	case mapping:
 		for i := 0; i+1 < len(f.items); i += 2 {
@@ -153,9 +151,7 @@ func (a *assembler) balances(f *form) (history.Value, error) {
 // transfer converts {:from 0, :to 1, :amount 3}.
 func (a *assembler) transfer(f *form) (history.Value, error) {
 	const want = "a transfer is {:from account, :to account, :amount number}"
-	if bare := f.withoutNamespace(); bare.kind == mapping {
-		f = &bare
-	}
+	f = new(f.withoutNamespace())
 	if f.kind != mapping {
 		return nil, failAt(f.at, want+", not %s", f.what())
 	}
