@@ -15,32 +15,21 @@ import (
 // that is available. A run counts as dead only if there is proof that its schism process has ended.
 // Clean reports each removal to log, and returns the number of runs.
 func Clean(ctx context.Context, log io.Writer) (runs int, err error) {
-	return cleanEach(ctx, log, func(r cluster.Runtime) ([]cluster.Remains, error) {
-		if c, ok := r.(cluster.Cleaner); ok {
-			return c.Clean(ctx, log)
-		}
-		return nil, nil
-	})
+	return cleanEach(ctx, log, func(c cluster.Cleaner) ([]cluster.Remains, error) { return c.Clean(ctx, log) })
 }
 
 // CleanRun is like Clean for a single run. It does not touch other runs, dead or not.
 func CleanRun(ctx context.Context, run string, log io.Writer) (runs int, err error) {
-	return cleanEach(ctx, log, func(r cluster.Runtime) ([]cluster.Remains, error) {
-		if c, ok := r.(cluster.RunCleaner); ok {
-			return c.CleanRun(ctx, run, log)
-		}
-		return nil, nil
+	return cleanEach(ctx, log, func(c cluster.RunCleaner) ([]cluster.Remains, error) {
+		return c.CleanRun(ctx, run, log)
 	})
 }
 
 // CleanImages removes the images that runs built and that nothing uses, on every available runtime
 // that builds images. The images are a cache: the next run builds what it needs.
 func CleanImages(ctx context.Context, log io.Writer) error {
-	_, err := cleanEach(ctx, log, func(r cluster.Runtime) ([]cluster.Remains, error) {
-		if c, ok := r.(imageCleaner); ok {
-			return nil, c.CleanImages(ctx, log)
-		}
-		return nil, nil
+	_, err := cleanEach(ctx, log, func(c imageCleaner) ([]cluster.Remains, error) {
+		return nil, c.CleanImages(ctx, log)
 	})
 	return err
 }
@@ -50,8 +39,9 @@ type imageCleaner interface {
 	CleanImages(ctx context.Context, log io.Writer) error
 }
 
-func cleanEach(
-	ctx context.Context, log io.Writer, clean func(cluster.Runtime) ([]cluster.Remains, error),
+// cleanEach calls clean for each available runtime that is a C.
+func cleanEach[C any](
+	ctx context.Context, log io.Writer, clean func(C) ([]cluster.Remains, error),
 ) (runs int, err error) {
 	binary, err := ownBinary()
 	if err != nil {
@@ -70,9 +60,11 @@ func cleanEach(
 			fmt.Fprintf(log, "%s: %v\n", kind.Name, making)
 			continue
 		}
-		remains, cleaning := clean(r)
-		runs += len(remains)
-		err = errors.Join(err, cleaning)
+		if c, ok := r.(C); ok {
+			remains, cleaning := clean(c)
+			runs += len(remains)
+			err = errors.Join(err, cleaning)
+		}
 	}
 	return runs, err
 }

@@ -16,39 +16,24 @@ import (
 
 // listeners receive the announcements of all nodes during a run.
 type listeners struct {
-	target  systems.Controllable
-	cluster cluster.Cluster
-	heard   func(history.Announcement)
+	target systems.Controllable
+	heard  func(history.Announcement)
 
 	mu     sync.Mutex
 	open   map[string]bool
 	opened chan struct{} // closed and replaced when a stream opens or breaks
 }
 
-func newListeners(
-	target systems.Controllable, c cluster.Cluster, heard func(history.Announcement),
-) *listeners {
-	return &listeners{target: target, cluster: c, heard: heard, open: make(map[string]bool),
-		opened: make(chan struct{})}
-}
-
 // relisten is the delay before a broken stream is opened again.
 const relisten = 20 * time.Millisecond
 
-// listen reads the announcement streams of all nodes until ctx ends.
-func (l *listeners) listen(ctx context.Context) {
-	var streams sync.WaitGroup
-	for _, node := range l.cluster.Nodes() {
-		streams.Go(func() {
-			for ok := true; ok; ok = wait.For(ctx, relisten) {
-				// The stream breaks when the node goes down. The next one belongs to the restarted node.
-				_ = l.target.Announcements(ctx, cluster.Node{Name: node, Cluster: l.cluster}, func() { l.set(node, true) },
-					l.heard)
-				l.set(node, false)
-			}
-		})
+// listen reads the announcement stream of a node until ctx ends.
+func (l *listeners) listen(ctx context.Context, node cluster.Node) {
+	for ok := true; ok; ok = wait.For(ctx, relisten) {
+		// The stream breaks when the node goes down. The next one belongs to the restarted node.
+		_ = l.target.Announcements(ctx, node, func() { l.set(node.Name, true) }, l.heard)
+		l.set(node.Name, false)
 	}
-	streams.Wait()
 }
 
 func (l *listeners) set(node string, open bool) {
@@ -110,15 +95,17 @@ func (r *run) openControl(ctx context.Context, e *nemesis.Env) (stop func() erro
 		mu.Unlock()
 		e.Board.Post(a)
 	}
-	l := newListeners(target, r.cluster, heard)
+	l := &listeners{target: target, heard: heard, open: make(map[string]bool), opened: make(chan struct{})}
 	e.Control = heardControl{target.Within(r.cluster), l}
 	r.journal.board.Store(e.Board)
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	done := make(chan struct{})
-	go func() { defer close(done); l.listen(ctx) }()
+	var streams sync.WaitGroup
+	for _, node := range r.cluster.Nodes() {
+		streams.Go(func() { l.listen(ctx, r.node(node)) })
+	}
 	return func() error {
 		cancel()
-		<-done
+		streams.Wait()
 		r.journal.board.Store(nil)
 		return recording
 	}

@@ -134,10 +134,9 @@ func examineTool(ctx context.Context, f Finding, question string, programs ...st
 		out, f.Err = exec.CommandContext(ctx, program, question).Output()
 		if f.Err == nil {
 			f.Seen = strings.TrimSpace(string(out))
-			return f
 		}
 		if !errors.Is(f.Err, exec.ErrNotFound) {
-			return f
+			break
 		}
 	}
 	return f

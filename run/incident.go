@@ -73,7 +73,7 @@ func (j *journal) recordIncident(rec *history.Recorder, e history.Event) {
 // its log.
 func (j *journal) expectedRefusal(i cluster.Incident) bool {
 	env := j.env.Load()
-	return env != nil && i.Kind == cluster.Exited && env.Refuses(i.Node, i.What)
+	return env != nil && env.Refuses(i.Node, i.What)
 }
 
 // badDisk returns why a node may exit if a fault has filled or broken its disk, and else "". The
@@ -106,5 +106,5 @@ const announceWait = time.Second
 // expectedCrash reports whether a failpoint made the node exit, as the scenario wanted.
 func (j *journal) expectedCrash(i cluster.Incident) bool {
 	board := j.board.Load()
-	return board != nil && i.Kind == cluster.Exited && board.Crashed(i.Node, announceWait)
+	return board != nil && board.Crashed(i.Node, announceWait)
 }

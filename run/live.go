@@ -11,10 +11,8 @@ import (
 	"schism/checker/nodes"
 )
 
-// judgeLive checks the history during the run, until ctx ends. The channel is closed when it has
-// stopped.
-func (r *run) judgeLive(ctx context.Context, stop func()) (done <-chan struct{}) {
-	over := make(chan struct{})
+// judgeLive checks the history during the run, until ctx ends.
+func (r *run) judgeLive(ctx context.Context, stop func()) {
 	count := make(map[string]int)
 	found := func(a checker.Anomaly) { // never called concurrently
 		count[a.Name]++
@@ -33,14 +31,9 @@ func (r *run) judgeLive(ctx context.Context, stop func()) (done <-chan struct{})
 	if !slices.Contains(r.s.Expect.Allow, checker.CrashedNode) {
 		checks = append(checks, nodes.Exits{Allowed: r.s.Expect.Exits})
 	}
-	l := live.New(checks, found)
-	go func() {
-		defer close(over)
-		if err := l.Follow(ctx, r.dir.History()); err != nil {
-			r.log.Event("live checks have stopped, the final check decides: %v", err)
-		}
-	}()
-	return over
+	if err := live.New(checks, found).Follow(ctx, r.dir.History()); err != nil {
+		r.log.Event("live checks have stopped, the final check decides: %v", err)
+	}
 }
 
 // announcement returns the line for the nth anomaly of its name during the run. Only the first few

@@ -98,24 +98,18 @@ func (l *runLog) timed(text string) string {
 	return fmt.Sprintf("%5.1f s  %s", l.now().Seconds(), text)
 }
 
-// Tick writes the result of line as an event once a second until ctx ends. Then it closes the
-// channel.
-func (l *runLog) Tick(ctx context.Context, line func() string) <-chan struct{} {
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		tick := time.NewTicker(time.Second)
-		defer tick.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-tick.C:
-				l.show(l.seconds, l.timed(line()))
-			}
+// Tick writes the result of line as an event once a second until ctx ends.
+func (l *runLog) Tick(ctx context.Context, line func() string) {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			l.show(l.seconds, l.timed(line()))
 		}
-	}()
-	return done
+	}
 }
 
 // Close writes what is left, and closes the file. It is the last call.

@@ -23,18 +23,13 @@ func (r *run) quorumLost(ctx context.Context) bool {
 	return !r.roster.Members().Majority(left) || !slices.ContainsFunc(r.serving(), left)
 }
 
-// guardQuorum ends the clients and the faults early if no majority can come back. The channel is
-// closed when it has stopped.
-func (r *run) guardQuorum(ctx context.Context, faults *nemesis.Nemesis, stop func()) (done <-chan struct{}) {
-	over := make(chan struct{})
+// guardQuorum ends the clients and the faults early if no majority can come back. It returns
+// then, or when ctx ends.
+func (r *run) guardQuorum(ctx context.Context, faults *nemesis.Nemesis, stop func()) {
 	began := clock.Now(ctx) // the schedule runs on this clock
 	comesBack := func() bool { return faults.StartsNodes(clock.Since(ctx, began)) }
-	go func() {
-		defer close(over)
-		wait.Once(ctx, func() bool { return r.quorumLost(ctx) && !comesBack() }, func() {
-			r.journal.halt("because too many nodes are down and no fault starts them again")
-			stop()
-		})
-	}()
-	return over
+	wait.Once(ctx, func() bool { return r.quorumLost(ctx) && !comesBack() }, func() {
+		r.journal.halt("because too many nodes are down and no fault starts them again")
+		stop()
+	})
 }

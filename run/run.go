@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"schism/checker"
@@ -234,19 +235,18 @@ func (r *run) start(ctx context.Context) error {
 	if size > 0 {
 		r.bounds.recover = max(r.bounds.recover, observer.BulkyStuckFor+usualBounds().recover)
 	}
-	start := r.o.Start
-	if start == nil {
-		start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
-			return on.Start(ctx, spec)
-		}
-	}
-	r.cluster, err = start(ctx, r.runtime, cluster.Spec{
+	spec := cluster.Spec{
 		Run: r.id, Nodes: r.s.Nodes(), Services: layout.Services, Dir: dir, Keep: r.o.Keep,
 		Program: program, FaultyDisks: r.s.Nemesis.OnDisk(), DataAt: layout.Holding(r.s.Nodes()),
 		Spares: layout.Spares, Upgrades: r.s.Upgrades(r.o.Binary),
 		Report: r.journal.incident,
 		Log:    r.log.Printf,
-	})
+	}
+	if r.o.Start != nil {
+		r.cluster, err = r.o.Start(ctx, r.runtime, spec)
+	} else {
+		r.cluster, err = r.runtime.Start(ctx, spec)
+	}
 	if err != nil {
 		r.cluster = nil
 		return fmt.Errorf("start the cluster: %w", err)
@@ -330,9 +330,10 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 		}
 		struck <- err
 	}()
-	ticking := r.log.Tick(running, r.line)
-	watched := r.judgeLive(running, stop)
-	guarded := r.guardQuorum(running, faults, stop)
+	var watchers sync.WaitGroup
+	watchers.Go(func() { r.log.Tick(running, r.line) })
+	watchers.Go(func() { r.judgeLive(running, stop) })
+	watchers.Go(func() { r.guardQuorum(running, faults, stop) })
 	lagging := make(chan error, 1)
 	go func() { lagging <- r.watch.WatchLags(running) }()
 	defer context.AfterFunc(ctx,
@@ -341,9 +342,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	interrupted := ctx.Err() != nil && errors.Is(context.Cause(running), context.Canceled)
 	stop() // if the clients failed, the faults end too
 	pending.Next(ctx, "the faults to end")
-	<-ticking
-	<-watched
-	<-guarded
+	watchers.Wait()
 	err = errors.Join(err, <-struck, <-lagging)
 	if n := faults.Late(); n > 0 && !r.journal.halted.Load() {
 		r.log.Event("▌ %d faults of the schedule did not strike, because the run ended first", n)

@@ -88,16 +88,14 @@ func (r *ZooRow) ControlHolds() bool {
 func RunZoo(ctx context.Context, cases []ZooCase, o run.Options, p ZooPlan, end func(*ZooRow)) []*ZooRow {
 	rows := make([]*ZooRow, len(cases))
 	done := make(chan struct{}, 1)
-	jobs := make([]int, len(cases))
-	for i := range jobs {
-		jobs[i] = i
+	for i, c := range cases {
+		rows[i] = &ZooRow{Case: c}
 	}
-	inParallel(jobs, max(1, p.Jobs), func(i int) {
-		rows[i] = &ZooRow{Case: cases[i]}
-		rows[i].Err = rows[i].run(ctx, o, p)
+	inParallel(rows, max(1, p.Jobs), func(r *ZooRow) {
+		r.Err = r.run(ctx, o, p)
 		done <- struct{}{}
 		defer func() { <-done }()
-		end(rows[i])
+		end(r)
 	})
 	for _, r := range rows {
 		repeat(ctx, r.controls(), func(e *Entry) {
