@@ -30,7 +30,8 @@ func loadScenario(name, variant string, set ...string) (*scenario.Scenario, erro
 
 // scenarioText returns the path and the content of a scenario that the user names.
 func scenarioText(name string) (file string, text []byte, err error) {
-	if text, err = scenario.ReadFile(name, strictyaml.MaxBytes); !errors.Is(err, fs.ErrNotExist) {
+	text, err = scenario.ReadFile(name, strictyaml.MaxBytes)
+	if !errors.Is(err, fs.ErrNotExist) {
 		return name, text, err
 	}
 	s, err := builtin(name)
@@ -91,10 +92,7 @@ func builtin(name string) (configs.Scenario, error) {
 	case 1:
 		return found[0], nil
 	}
-	names := make([]string, len(found))
-	for i, s := range found {
-		names[i] = s.Name
-	}
+	names := namesOf(found)
 	if len(names) > 5 { // a folder
 		names = append(names[:3], "... (`schism list scenarios` shows them all)")
 	}
@@ -108,8 +106,10 @@ func unknownScenario(name string) error {
 		"`schism list scenarios` shows them all", name, hint)
 }
 
-func builtinNames() (names []string) {
-	for _, s := range configs.Scenarios() {
+func builtinNames() []string { return namesOf(configs.Scenarios()) }
+
+func namesOf(scenarios []configs.Scenario) (names []string) {
+	for _, s := range scenarios {
 		names = append(names, s.Name)
 	}
 	return names

@@ -55,7 +55,12 @@ may be compressed with gzip. Nothing is written.` + bareHelp(),
 			if result == nil {
 				return unwritten
 			}
-			if err := printResult(cmd, dir, result, asJSON); err != nil {
+			if asJSON {
+				err = printJSON(cmd, result)
+			} else {
+				err = printText(cmd, result, summary(result, dir))
+			}
+			if err != nil {
 				return err
 			}
 			warnUnwritten(cmd, unwritten)
@@ -65,13 +70,6 @@ may be compressed with gzip. Nothing is written.` + bareHelp(),
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON (result.json)")
 	bare.flags(cmd)
 	return cmd
-}
-
-func printResult(cmd *cobra.Command, dir history.RunDir, r *checker.Result, asJSON bool) error {
-	if !asJSON {
-		return printText(cmd, r, summary(r, dir))
-	}
-	return printJSON(cmd, r)
 }
 
 // printText prints the text of a result, in colour on a terminal.

@@ -38,7 +38,7 @@ have not been fetched are kept, unless --run names one.`,
 			} else if runtime != "" || place != "" {
 				return errors.New("only --runtime kubernetes can be given, with the --context of the cluster")
 			} else if cmd.Flags().Changed("run") {
-				clean = onlyRun(id)
+				clean = func(ctx context.Context, log io.Writer) (int, error) { return run.CleanRun(ctx, id, log) }
 			}
 			out := cmd.OutOrStdout()
 			removed, err := clean(cmd.Context(), out)
@@ -56,8 +56,4 @@ have not been fetched are kept, unless --run names one.`,
 	cmd.Flags().StringVar(&place, "context", "", "with --runtime kubernetes, the kubectl context")
 	cmd.Flags().BoolVar(&images, "images", false, "also remove the images that runs built")
 	return cmd
-}
-
-func onlyRun(id string) func(context.Context, io.Writer) (int, error) {
-	return func(ctx context.Context, log io.Writer) (int, error) { return run.CleanRun(ctx, id, log) }
 }

@@ -62,8 +62,7 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 				}
 				return checkWithCluster(cmd, args[0], c)
 			}
-			var ok bool
-			c.Workload, ok = workload.Find(name)
+			kind, ok := workload.Find(name)
 			if !ok {
 				hint := strictyaml.DidYouMean(name, workload.Names())
 				return fmt.Errorf("unknown workload %q (%s)", name, hint)
@@ -73,10 +72,11 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 				return fmt.Errorf("%q: %w; put the command into a script", args[0], err)
 			}
 			c.Driver = &exec.Driver{Exec: command, Supports: operations}
-			c.Workload.Mix = c.Driver.Operations().Mix(c.Workload)
-			if c.Workload.Mix == nil {
+			kind.Mix = c.Driver.Operations().Mix(kind)
+			if kind.Mix == nil {
 				return fmt.Errorf("the workload %s needs other operations than %s", name, strings.Join(operations, ", "))
 			}
+			c.Workload = kind
 			return checkAt(cmd, address, c)
 		},
 	}
@@ -116,8 +116,7 @@ func checkWithCluster(cmd *cobra.Command, name string, c *exec.Checkup) error {
 		return err
 	}
 	err = run.TryOut(cmd.Context(), s, run.Options{Out: logs, Progress: cmd.ErrOrStderr()}, check)
-	var judged exitStatus
-	if err == nil || errors.As(err, &judged) {
+	if err == nil || errors.As(err, new(exitStatus)) {
 		return errors.Join(err, os.RemoveAll(logs))
 	}
 	return fmt.Errorf("%w\n  the logs are in %s", err, logs)

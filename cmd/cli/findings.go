@@ -34,21 +34,18 @@ func findingsCommand() *cobra.Command {
 }
 
 func findingsListed() (string, error) {
-	var b strings.Builder
-	for i, name := range configs.Findings() {
+	var entries []string
+	for _, name := range configs.Findings() {
 		variants, err := loadFinding(name)
 		if err != nil {
 			return "", err
-		}
-		if i > 0 {
-			b.WriteString("\n")
 		}
 		s := variants[0].Scenario
 		anomalies := s.Expect.Anomalies
 		if len(anomalies) == 0 { // any of these shows it
 			anomalies = s.Expect.Allow
 		}
-		b.WriteString(described(name, [][2]string{
+		entries = append(entries, described(name, [][2]string{
 			{"finding", s.Description},
 			{"system", s.Cluster.Name()},
 			{"anomaly", strings.Join(anomalies, ", ")},
@@ -57,7 +54,7 @@ func findingsListed() (string, error) {
 			{"source", s.Source},
 		}))
 	}
-	return b.String(), nil
+	return strings.Join(entries, "\n"), nil
 }
 
 // loadFinding returns the variants of a finding: first the one that finds the anomaly, then its

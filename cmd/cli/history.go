@@ -26,8 +26,8 @@ FILE is a history in schism's own format.`,
 		Example: "  schism history store/stale-read-local/latest --key x --from 4s --to 5s",
 		Args:    cobra.ExactArgs(1),
 		RunE: prompt(func(cmd *cobra.Command, args []string) error {
-			if err := f.valid(); err != nil {
-				return err
+			if f.client < -1 {
+				return fmt.Errorf("--client %d: client numbers start at 0", f.client)
 			}
 			path, err := historyFile(args[0])
 			if err != nil {
@@ -67,13 +67,6 @@ type filter struct {
 	from, to  time.Duration
 }
 
-func (f filter) valid() error {
-	if f.client < -1 {
-		return fmt.Errorf("--client %d: client numbers start at 0", f.client)
-	}
-	return nil
-}
-
 func (f filter) operation(op *history.Operation) bool {
 	return (f.key == "" || op.Touches(f.key) || op.F == history.FinalRead) && (f.node == "" || op.Node == f.node) &&
 		(f.client < 0 || int64(op.Process) == f.client) && f.span(op.CallTime, op.ReturnTime)
@@ -92,9 +85,8 @@ type line struct {
 }
 
 func (f filter) print(out io.Writer, h *history.History) error {
-	lines, shown := f.operations(h)
-	lines = append(lines, f.faults(h)...)
-	lines = append(lines, f.roles(h)...)
+	shown := f.operations(h)
+	lines := slices.Concat(shown, f.faults(h), f.roles(h))
 	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.at, b.at) })
 	rows := make([][]string, len(lines))
 	for i, l := range lines {
@@ -104,19 +96,19 @@ func (f filter) print(out io.Writer, h *history.History) error {
 	if h.Torn != "" {
 		text += "the history is incomplete: " + h.Torn + "\n"
 	}
-	_, err := fmt.Fprintf(out, "%s%d of %d operations in %s\n", text, shown, len(h.Operations)+len(h.FinalReads),
+	_, err := fmt.Fprintf(out, "%s%d of %d operations in %s\n", text, len(shown), len(h.Operations)+len(h.FinalReads),
 		checker.ShowTime(h.End))
 	return err
 }
 
-func (f filter) operations(h *history.History) (lines []line, shown int) {
+func (f filter) operations(h *history.History) (lines []line) {
 	for _, op := range slices.Concat(h.Operations, h.FinalReads) {
 		if f.operation(&op) {
 			client := fmt.Sprintf("client %v", op.Process)
 			lines = append(lines, line{op.CallTime, []string{op.Node, client, f.asked(&op), answered(&op)}})
 		}
 	}
-	return lines, len(lines)
+	return lines
 }
 
 // asked shows an operation with its arguments and result: "read x → 12", "write x = 19".

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +25,8 @@ func (f *runFlags) series(cmd *cobra.Command, s *scenario.Scenario, repeat suite
 	end := func(n int, o *run.Outcome, err error, took time.Duration) {
 		done()
 		fmt.Fprintf(out, "%*d  %s\n%s", len(fmt.Sprint(repeat.Times)), n, oneLine(o, err, took), whyNot(o))
-		if reached = err == nil && repeat.Until != nil && o.Result.Verdict == *repeat.Until; reached {
+		reached = err == nil && repeat.Until != nil && o.Result.Verdict == *repeat.Until
+		if reached {
 			_ = printText(cmd, o.Result, summary(o.Result, o.Dir))
 		}
 		if o != nil {
@@ -71,11 +73,5 @@ func expectation(r *checker.Result) string {
 }
 
 func nonEmpty(words ...string) []string {
-	var kept []string
-	for _, w := range words {
-		if w != "" {
-			kept = append(kept, w)
-		}
-	}
-	return kept
+	return slices.DeleteFunc(words, func(w string) bool { return w == "" })
 }

@@ -196,11 +196,11 @@ func (f *suiteFlags) writeSummary(entries []*suite.Entry, title string) error {
 		return nil
 	}
 	file, err := os.OpenFile(f.summary, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
-	if err != nil {
-		return fmt.Errorf("write the summary: %w", err)
+	if err == nil {
+		_, err = file.WriteString(suite.Markdown(entries, title))
+		err = errors.Join(err, file.Close())
 	}
-	_, err = file.WriteString(suite.Markdown(entries, title))
-	if err = errors.Join(err, file.Close()); err != nil {
+	if err != nil {
 		return fmt.Errorf("write the summary: %w", err)
 	}
 	return nil

@@ -44,16 +44,13 @@ func zooListCommand() *cobra.Command {
 }
 
 func zooListed(all []targetnode.Defect) string {
-	var b strings.Builder
-	for i, d := range all {
-		if i > 0 {
-			b.WriteString("\n")
-		}
-		b.WriteString(described(d.Name, [][2]string{
+	var entries []string
+	for _, d := range all {
+		entries = append(entries, described(d.Name, [][2]string{
 			{"defect", d.About}, {"origin", d.Origin}, {"seen", d.Seen}, {"shown by", d.Shown},
 		}))
 	}
-	return b.String()
+	return strings.Join(entries, "\n")
 }
 
 // described returns a name, and below it what there is to say about it: pairs of a word and a text.
@@ -94,7 +91,7 @@ scenario or a control is not valid, else 0. The mixed scenario need not find any
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return defectNames(), cobra.ShellCompDirectiveNoFileComp
 		},
-		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args) },
+		RunE: f.run,
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.options.Runtime, "runtime", "",
