@@ -12,8 +12,10 @@ import (
 	"schism/run/hunt/internal/draw"
 )
 
-// Base is the scenario from which a hunt starts, with the faults and recipes that it may use.
-type Base = draw.Base
+// Base is the scenario from which a hunt starts.
+//
+// Deprecated: No function takes it. State has the same fields.
+type Base draw.Base
 
 // choose returns the nth run, or one without a scenario if that run is left out. A recipe may need
 // five nodes, disks that can fail, or a leader that the hunt has yet to find. So it is an error
@@ -59,9 +61,10 @@ func (h *hunt) drawRun(n int) (one draw.Run, timing chan struct{}, err error) {
 			futile = learned.seldomUsed()
 		}
 		maps.Copy(l.Turns, learned.Turns)
-		l.Startup, l.Slower, l.Leader, l.Moments = learned.Startup, learned.Slower, learned.Leader, learned.Moments.Due()
+		l.Startup, l.Slower = learned.Startup, learned.Slower
+		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due()
 		l.Eased, l.Without = h.eased(learned.Ease), append(h.avoided(random), futile...)
-		l.TimeFailovers, timing = h.timing == nil && l.Leader.Open(), h.timing
+		l.TimeFailovers, timing = h.timing == nil && learned.Leader.open(), h.timing
 	})
 	one, err = h.Draw(l, h.state.Seed, n)
 	if err == nil && slices.Contains(futile, one.Workload.Name) && h.Chooses("workload.name") {
@@ -74,7 +77,7 @@ func (h *hunt) drawRun(n int) (one draw.Run, timing chan struct{}, err error) {
 		return draw.Run{}, timing, err
 	}
 	one.Expect.Allow = h.state.Ignore
-	learned.Moments.Plan(one.Scenario)
+	learned.Moments.plan(one.Scenario)
 	if one.Recipe.Name == draw.Failovers {
 		h.timing = make(chan struct{})
 	}

@@ -4,7 +4,7 @@
 //
 //	draw a scenario     choose.go asks internal/draw, whose recipes write the faults
 //	run it              search.go; up to four runs in turn use one cluster (reuse.go)
-//	learn from it       learn.go: load, time-outs and moments; recipes.go: the accounts
+//	learn from it       learn.go, leadership.go and moments.go; recipes.go keeps the accounts
 //	group its anomalies findings.go asks internal/causes which finding explains them
 //	shrink a finding    examiner.go runs the smaller scenarios that internal/shrink proposes
 //	find its control    control.go

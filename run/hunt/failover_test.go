@@ -26,7 +26,7 @@ func TestHunt_TimesFailovers(t *testing.T) {
 		"no failover":            {"plain-memory", "no-failover", false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			in, err := draw.Survey(Base{Runtime: process.Runtime{}, Text: fmt.Appendf(nil, `
+			in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Text: fmt.Appendf(nil, `
 name: store
 cluster: {runtime: process, system: %s, nodes: 3, options: {defects: [%s]}}
 workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}

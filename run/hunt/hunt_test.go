@@ -46,16 +46,18 @@ vary: {cluster.options.snapshot-entries: [1, 1000]}
 // few returns the space of a scenario with only a few kinds of fault, so that tests find its bug
 // soon.
 func few(t *testing.T, text string, kinds ...string) *draw.Space {
-	return surveyOf(t, Base{Text: []byte(text), Without: allBut(kinds...)})
+	return surveyOf(t, draw.Base{Text: []byte(text), Without: allBut(kinds...)})
 }
 
 func allBut(kinds ...string) []string {
 	return slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool { return slices.Contains(kinds, kind) })
 }
 
-func surveyed(t *testing.T, text string) *draw.Space { return surveyOf(t, Base{Text: []byte(text)}) }
+func surveyed(t *testing.T, text string) *draw.Space {
+	return surveyOf(t, draw.Base{Text: []byte(text)})
+}
 
-func surveyOf(t *testing.T, b Base) *draw.Space {
+func surveyOf(t *testing.T, b draw.Base) *draw.Space {
 	t.Helper()
 	b.Path, b.Runtime = "store.yaml", process.Runtime{}
 	s, err := draw.Survey(b)

@@ -32,9 +32,9 @@ type experience struct {
 	Used   map[string]int `json:"used,omitempty"`
 	InVain map[string]int `json:"in_vain,omitempty"`
 	// Moments are the kinds of lines and calls that its runs have shown.
-	Moments draw.Moments `json:"moments,omitempty"`
+	Moments moments `json:"moments,omitempty"`
 	// Leader is what happens when the leader fails.
-	Leader draw.Leadership `json:"leader,omitzero"`
+	Leader leadership `json:"leader,omitzero"`
 	// Turns says which recipes come next.
 	Turns draw.Turns `json:"turns,omitempty"`
 }

@@ -25,7 +25,7 @@ const mostLinks = 5
 func (h *hunt) writePage() error {
 	page := report.Hunt{Title: h.Name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
 		Doubt: h.state.Doubt(), Advice: h.state.Advice(), Undecided: h.reports("run", h.state.Undecided),
-		Moments: h.state.Learned.Moments.Rows(), Recipes: h.accounts()}
+		Moments: h.state.Learned.Moments.rows(), Recipes: h.accounts()}
 	for i, f := range h.state.Ranked() {
 		text, _ := os.ReadFile(h.findings().file(f)) // the hunt has said so if there is none
 		control, _ := os.ReadFile(h.findings().controlFile(f))

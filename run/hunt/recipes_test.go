@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/cluster/process"
+	"schism/run/hunt/internal/draw"
 	"schism/run/internal/memory"
 	"schism/scenario"
 )
@@ -18,7 +19,7 @@ import (
 // Of three episodes in each run, one has the bug. The finding names its recipe, although the
 // anomaly shows only at the end of a run, and a resumed hunt still has the recipes.
 func TestRecipes_Accounts(t *testing.T) {
-	b := Base{Text: []byte(store), Only: []string{"guilty", "harmless"}, Without: []string{"kill", "load"},
+	b := draw.Base{Text: []byte(store), Only: []string{"guilty", "harmless"}, Without: []string{"kill", "load"},
 		Recipes: map[string]string{
 			"guilty.yaml":   "weight: 1\nsteps: [{pause: one, for: 3s}]",
 			"harmless.yaml": "weight: 2\nsteps: [{partition: halves, for: 3s}]",
@@ -63,7 +64,7 @@ func TestRecipes_Accounts(t *testing.T) {
 }
 
 func TestRecipes_VacuousAndUnused(t *testing.T) {
-	in := surveyOf(t, Base{Text: []byte(store), Only: []string{"kills", "late-requests"}})
+	in := surveyOf(t, draw.Base{Text: []byte(store), Only: []string{"kills", "late-requests"}})
 	synctest.Test(t, func(t *testing.T) {
 		h, said := &hunt{Space: in, o: options(t, 1)}, ""
 		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }

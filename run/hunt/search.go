@@ -87,9 +87,9 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 			failures = h.failures + 1
 		} else {
 			h.learn(s, r)
-			h.state.Learned.Moments.Learn(history.RunDir(h.runDir(n)))
+			h.state.Learned.Moments.learn(history.RunDir(h.runDir(n)))
 			if timing {
-				h.o.Say("run %d: %s", n, h.state.Learned.Leader.Learn(history.RunDir(h.runDir(n))))
+				h.o.Say("run %d: %s", n, h.state.Learned.Leader.learn(history.RunDir(h.runDir(n))))
 			}
 		}
 		h.failures = failures

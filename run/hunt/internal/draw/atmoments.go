@@ -23,7 +23,7 @@ const (
 func (e *episode) atMoments() (all steps) {
 	e.beat = cmp.Or(e.election, e.beat) // no time-out matters here
 	due := e.dueMoments()
-	if slices.ContainsFunc(due, func(m *Moment) bool { return m.Call != "" }) {
+	if slices.ContainsFunc(due, func(m Moment) bool { return m.Call != "" }) {
 		e.allowAll()
 	}
 	for _, m := range due {
@@ -41,12 +41,17 @@ func (e *episode) atMoments() (all steps) {
 	return all
 }
 
+// moments returns the calls that the hunt knows, or the lines.
+func (w *writer) moments(calls bool) []Moment {
+	return filter(w.lessons.Moments, func(m Moment) bool { return (m.Call != "") == calls })
+}
+
 // dueMoments returns the moments for one run. It takes calls and lines in turn, so that many kinds
 // of the one do not crowd out the other.
-func (w *writer) dueMoments() (due Moments) {
-	calls, lines := w.lessons.Moments.only(true), w.lessons.Moments.only(false)
+func (w *writer) dueMoments() (due []Moment) {
+	calls, lines := w.moments(true), w.moments(false)
 	if len(calls) == 0 && w.number < 3*GroupSize { // only a run on disks that can fail shows calls
-		calls = Moments{{Kind: census.Kind{Call: "fsync *"}}}
+		calls = []Moment{{Kind: census.Kind{Call: "fsync *"}}}
 	}
 	if len(w.diskKinds()) == 0 {
 		calls = nil
@@ -60,11 +65,11 @@ func (w *writer) dueMoments() (due Moments) {
 
 // atMoment writes steps that provoke a moment, wait for it, and strike. It writes none if the run
 // has no fault for that.
-func (e *episode) atMoment(m *Moment) steps {
+func (e *episode) atMoment(m Moment) steps {
 	cause, provoker := e.cause(m)
-	trigger := step{Until: m.until(), For: e.waitFor(m, cause), Name: e.newName()}
+	trigger := step{Until: m.Until(), For: e.waitFor(m, cause), Name: e.newName()}
 	if cause.Recovery { // the other nodes may do the same all the time
-		trigger.Until = m.until(nodesOf(provoker))
+		trigger.Until = m.Until(nodesOf(provoker))
 	}
 	fault, lasts := e.strikeAt(m, nodesOf(trigger), kindOf(provoker))
 	strike := lasting(fault, lasts)
@@ -103,7 +108,7 @@ func (e *episode) busy(inner steps) steps {
 
 // waitFor returns how long a step waits for a moment. A kind that does not only come in recoveries
 // may come from time to time, like a snapshot, and its cause may be chance. Each miss adds time.
-func (w *writer) waitFor(m *Moment, c census.Cause) time.Duration {
+func (w *writer) waitFor(m Moment, c census.Cause) time.Duration {
 	within := max(c.Within, 3*w.beat) + time.Second
 	if c.Recovery {
 		within += w.lessons.Startup.Round(time.Second)
@@ -117,7 +122,7 @@ func (w *writer) waitFor(m *Moment, c census.Cause) time.Duration {
 // cause chooses what is to provoke a moment: the causes that the run can have take turns. The step
 // has no fault if there is none. A line that came without a fault may have been part of the first
 // start, so its first strike has a fault if it can.
-func (e *episode) cause(m *Moment) (census.Cause, step) {
+func (e *episode) cause(m Moment) (census.Cause, step) {
 	var longest time.Duration
 	for i := range m.Causes {
 		c := m.Causes[(m.Struck+i)%len(m.Causes)]
@@ -152,9 +157,9 @@ func (w *writer) atLeader(s step) step {
 	return s
 }
 
-// provokers returns the causes in a form that a run can repeat around a strike. Other faults count
+// Provokers returns the causes in a form that a run can repeat around a strike. Other faults count
 // as none. It leaves out those that cannot be repeated, such as a broken disk, which ends its node.
-func provokers(causes []census.Cause) (all []census.Cause) {
+func Provokers(causes []census.Cause) (all []census.Cause) {
 	for _, c := range causes {
 		name, nodes, _ := strings.Cut(c.Fault, ":")
 		kind, _ := nemesis.Find(name)
@@ -192,7 +197,7 @@ func crashesAt(call string, after bool) []string {
 
 // strikeAt returns a fault for the node that has reached a moment, and how long it lasts. It must
 // be measurable inside a fault of the kind around. The step has no fault if the run has none.
-func (e *episode) strikeAt(m *Moment, node nemesis.Selector, around nemesis.Kind) (step, time.Duration) {
+func (e *episode) strikeAt(m Moment, node nemesis.Selector, around nemesis.Kind) (step, time.Duration) {
 	call, _, _ := strings.Cut(m.Call, " ")
 	kinds, class := crashesAt(call, m.After), around.Form.Class
 	if m.Call == "" && around.Name != "pause" {

@@ -44,7 +44,7 @@ func TestDraw_Changes(t *testing.T) {
 
 // Changes of the members must not take all the runs that strike at moments.
 func TestChanges_LeaveMoments(t *testing.T) {
-	due := Moments{{Kind: census.Kind{Line: "elected", Causes: []census.Cause{{}}}}}
+	due := []Moment{{Kind: census.Kind{Line: "elected", Causes: []census.Cause{{}}}}}
 	got := recipesIn(firstRuns(t, surveyed(t, store, "cluster.spares=2"), Lessons{Moments: due}, GroupSize))
 	if !strings.Contains(got, "at-moments") || !strings.Contains(got, "changes") {
 		t.Errorf("the first group has the recipes %s", got)
@@ -59,5 +59,12 @@ func TestChanges_TwoMembers(t *testing.T) {
 		if strings.Count(string(text), "remove:") != 1 || strings.Contains(string(text), "leader changed") {
 			t.Fatalf("want one removal, and no wait for another leader:\n%s", text)
 		}
+	}
+}
+
+// A change of the members stays, and needs the changes before it.
+func TestProvokers_Changes(t *testing.T) {
+	if got := Provokers([]census.Cause{{Fault: "remove: one"}}); len(got) != 1 || got[0].Fault != "" {
+		t.Errorf("a run would repeat %v", got)
 	}
 }

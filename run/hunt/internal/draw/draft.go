@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"time"
 
 	"gopkg.in/yaml.v3"
 
@@ -16,21 +15,6 @@ import (
 
 // GroupSize is how many runs in turn use one cluster.
 const GroupSize = 4
-
-// Lessons is what a hunt has learned from its runs.
-type Lessons struct {
-	Startup time.Duration // how long the cluster needs to start
-	Slower  int           // how often to double the wait for a recovery
-	// Eased are the settings of a lighter load, such as "workload.keys=20". They replace those that
-	// the hunt chooses.
-	Eased   []string
-	Without []string // kinds of faults to leave out, unless no others are left
-	Moments Moments  // at which to strike, the most urgent first
-	Leader  Leadership
-	// TimeFailovers is true if this run may time failovers. No other run does so meanwhile.
-	TimeFailovers bool
-	Turns         Turns // must not be nil
-}
 
 // draft is the settings of a run while they are drawn.
 type draft struct {

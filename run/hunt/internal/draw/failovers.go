@@ -8,6 +8,9 @@ import (
 	"schism/nemesis"
 )
 
+// LongestFailover is the least time that a run waits for another leader when it times failovers.
+const LongestFailover = 20 * time.Second
+
 // failovers takes the leader away three times, so that the hunt can time the writes. Most episodes
 // need the leader and the election time-out, and few scenarios give both.
 func (e *episode) failovers() (all steps) {
@@ -23,7 +26,7 @@ func (e *episode) failovers() (all steps) {
 	if len(kinds) == 0 || !e.writesEverywhere() {
 		return nil
 	}
-	within := max(longestFailover, 4*e.beat)
+	within := max(LongestFailover, 4*e.beat)
 	for range 3 {
 		all = join(all, during(e.fault(isolating(kinds[0]), nemesis.Leader),
 			until(nemesis.UntilLeaderChanged, within), until(nemesis.UntilWritten, within)), e.recovery(2))

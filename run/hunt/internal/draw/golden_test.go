@@ -24,10 +24,10 @@ name: own
 cluster: {binary: /bin/sleep, nodes: 3, ports: [client], command: "sleep 60 {{.Data}}"%s}
 client: {driver: etcd}
 `
-	seen := Moments{
-		{Kind: census.Kind{Line: "elected in term *", Count: 5, Causes: []census.Cause{{Fault: "kill: one"}}}},
+	seen := []Moment{
 		{Kind: census.Kind{Call: "rename *.snap", Count: 2, Causes: []census.Cause{
 			{Fault: "kill: one", Lasted: 3 * time.Second, Recovery: true}}}, After: true},
+		{Kind: census.Kind{Line: "elected in term *", Count: 5, Causes: []census.Cause{{Fault: "kill: one"}}}},
 		{Kind: census.Kind{Call: "fsync wal/*", Count: 900, Causes: []census.Cause{{}}}},
 	}
 	for name, system := range map[string]struct {
@@ -46,7 +46,7 @@ vary: {workload: [{retry: none}, {retry: same-identity}]}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var got strings.Builder
-			l := Lessons{Startup: time.Second, Leader: system.leader, Moments: seen.Due()}
+			l := Lessons{Startup: time.Second, Leader: system.leader, Moments: seen}
 			for i, one := range firstRuns(t, surveyed(t, system.text), l, 64) {
 				fmt.Fprintf(&got, "run %d: %s\n%s\n", i+1, one.Recipe.Name, describe(one.Scenario))
 			}

@@ -110,7 +110,7 @@ func inGo() []*Recipe {
 
 // whileMomentsAreNew halves the weight once the hunt has tried all moments that are due.
 func whileMomentsAreNew(w *writer) float64 {
-	if slices.ContainsFunc(w.dueMoments(), func(m *Moment) bool { return m.Tried == 0 }) {
+	if slices.ContainsFunc(w.dueMoments(), func(m Moment) bool { return m.Tried == 0 }) {
 		return 1
 	}
 	return 0.5

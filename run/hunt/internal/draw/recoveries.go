@@ -85,7 +85,7 @@ func (e *episode) interrupted(node nemesis.Selector, absence steps, c diskCall, 
 
 // calls reports whether the system makes a call to its disk, or may do so.
 func (w *writer) calls(name string) bool {
-	known := w.lessons.Moments.only(true)
+	known := w.moments(true)
 	return len(known) == 0 ||
-		slices.ContainsFunc(known, func(m *Moment) bool { return strings.HasPrefix(m.Call, name+" ") })
+		slices.ContainsFunc(known, func(m Moment) bool { return strings.HasPrefix(m.Call, name+" ") })
 }

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -124,6 +125,20 @@ func TestThemes_Settings(t *testing.T) {
 		if text, err := one.Encode(); err != nil || !strings.Contains(string(text), mark) ||
 			!slices.Contains(one.Checks, "recovery") {
 			t.Errorf("%s lacks %q or the check recovery: %v\n%s", theme, mark, err, text)
+		}
+	}
+}
+
+// One node crashes at each of its first fsyncs, and only in ways that the hunt may use.
+func TestRecoveries(t *testing.T) {
+	space := surveyed(t, store)
+	for _, without := range [][]string{nil, {"power-loss", "torn-power-loss"}} {
+		s := byRecipe(t, space, "recoveries", Lessons{Without: without}, 1)
+		var all string
+		s.Nemesis.Each(func(step *nemesis.Step) { all += step.String() + "; " })
+		if !regexp.MustCompile(`load.*after: rename, hit: 3,.*fsync, hit: 1,.*hit: 6,`).MatchString(all) ||
+			strings.Contains(all, "power-loss") != (without == nil) {
+			t.Errorf("without %v, the steps are %s", without, all)
 		}
 	}
 }

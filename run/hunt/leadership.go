@@ -1,4 +1,4 @@
-package draw
+package hunt
 
 import (
 	"fmt"
@@ -7,33 +7,23 @@ import (
 
 	"schism/history"
 	"schism/nemesis"
+	"schism/run/hunt/internal/draw"
 )
 
-// Leadership is what the runs of the recipe Failovers have shown.
-type Leadership struct {
-	Tries int  `json:"tries,omitempty"`
-	Known bool `json:"known,omitempty"`
-	// Leads is true if writes stop without the leader, or without the node that is guessed to be it.
-	Leads bool `json:"leads,omitempty"`
-	// Failover is how long they stop; 0: until that node is back.
-	Failover time.Duration `json:"failover,omitempty"`
-	// Forwards is true if the clients of all nodes get their writes to the leader.
-	Forwards bool `json:"forwards,omitempty"`
-}
+// leadership is what the runs that time failovers have shown.
+type leadership draw.Leadership
 
-const (
-	leastFailover   = 120 * time.Millisecond // a shorter gap between two writes may be chance
-	longestFailover = 20 * time.Second
-)
+// leastFailover is the shortest gap between two writes that is not chance.
+const leastFailover = 120 * time.Millisecond
 
-// Open reports whether another run should time failovers. An anomaly may end such a run early.
-func (l *Leadership) Open() bool {
+// open reports whether another run should time failovers. An anomaly may end such a run early.
+func (l *leadership) open() bool {
 	const mostTries = 3
 	return !l.Known && l.Tries < mostTries
 }
 
-// Learn reads the history of such a run, and says what it has learned.
-func (l *Leadership) Learn(dir history.RunDir) string {
+// learn reads the history of such a run, and says what it has learned.
+func (l *leadership) learn(dir history.RunDir) string {
 	const untimed = "no failover could be timed"
 	l.Tries++
 	h, err := history.Load(dir.History())
@@ -44,7 +34,7 @@ func (l *Leadership) Learn(dir history.RunDir) string {
 	for _, f := range h.Struck() {
 		if gap, over := writeGap(h, f); over {
 			gaps = append(gaps, gap)
-		} else if len(gaps) == 0 && f.End-f.Start >= longestFailover {
+		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover {
 			l.Known, l.Leads = true, true
 			return "no node takes over from the leader, so later runs do not wait for that"
 		}

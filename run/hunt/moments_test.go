@@ -1,4 +1,4 @@
-package draw
+package hunt
 
 import (
 	"encoding/json"
@@ -10,24 +10,42 @@ import (
 	"testing"
 	"time"
 
+	"schism/cluster/process"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/nemesis"
+	"schism/run/hunt/internal/draw"
 	"schism/run/internal/census"
+	"schism/scenario"
 )
 
-func learnFrom(t *testing.T, all *Moments, c census.Census) {
+func learnFrom(t *testing.T, all *moments, c census.Census) {
 	t.Helper()
 	dir := t.TempDir()
 	text, _ := json.Marshal(c)
 	if err := os.WriteFile(filepath.Join(dir, "census.json"), text, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	all.Learn(history.RunDir(dir))
+	all.learn(history.RunDir(dir))
+}
+
+func ofMoments(t *testing.T, set string) *draw.Space {
+	testenv.Need(t, "fuse", process.Runtime{}.Lacks("power-loss"))
+	return surveyOf(t, draw.Base{Text: []byte(store), Set: []string{set}, Only: []string{"at-moments"}})
+}
+
+func atMoments(t *testing.T, in *draw.Space, all moments, n int) *scenario.Scenario {
+	t.Helper()
+	one, err := in.Draw(draw.Lessons{Moments: all.due(), Turns: make(draw.Turns)}, 1, n)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return one.Scenario
 }
 
 // A hunt strikes at each kind, the rare ones first, after what has provoked it.
 func TestMoments_Schedules(t *testing.T) {
-	var all Moments
+	var all moments
 	shown := census.Census{Kinds: []*census.Kind{
 		{Line: `{"msg":"it's * (again)"}`, Count: 900, Causes: []census.Cause{{}}},
 		{Line: "elected *", Count: 5, Causes: []census.Cause{{Fault: "partition: [leader, rest]"}}},
@@ -39,13 +57,13 @@ func TestMoments_Schedules(t *testing.T) {
 	learnFrom(t, &all, shown)
 	learnFrom(t, &all, census.Census{Kinds: []*census.Kind{
 		{Line: "no space", Causes: []census.Cause{{Fault: "full-disk: one"}}}}})
-	if got := all.Due().only(false)[0].Line; got != "sending a snapshot" {
+	if got := all.only(false).due()[0].Line; got != "sending a snapshot" {
 		t.Errorf("%q is due first", got)
 	}
-	space, provoked := surveyed(t, store, "workload.rate=600/s"), make(map[string]bool)
+	space, provoked := ofMoments(t, "workload.rate=600/s"), make(map[string]bool)
 	for n := 1; n <= 12; n++ {
-		s := byRecipe(t, space, "at-moments", Lessons{Moments: all.Due()}, n)
-		all.Plan(s)
+		s := atMoments(t, space, all, n)
+		all.plan(s)
 		var came census.Census
 		s.Nemesis.Each(func(step *nemesis.Step) {
 			if until := step.Until.String(); strings.HasPrefix(until, "{") {
@@ -59,7 +77,7 @@ func TestMoments_Schedules(t *testing.T) {
 	}
 	for _, m := range all {
 		if (m.Struck == 0) != (m.Line == "no space") || m.Struck != m.Tried {
-			t.Errorf("%s: tried %d times, struck %d times", m.until(), m.Tried, m.Struck)
+			t.Errorf("%s: tried %d times, struck %d times", m.Line+m.Call, m.Tried, m.Struck)
 		}
 	}
 	for _, want := range []string{"partition: [leader, rest] [until: {log: elected,",
@@ -71,7 +89,7 @@ func TestMoments_Schedules(t *testing.T) {
 }
 
 func TestMoments_Bounded(t *testing.T) {
-	var all Moments
+	var all moments
 	usual := &census.Kind{Line: "usual", Count: 1, Causes: []census.Cause{{}}}
 	for run := range 4 {
 		kinds := []*census.Kind{usual}
@@ -80,46 +98,25 @@ func TestMoments_Bounded(t *testing.T) {
 		}
 		learnFrom(t, &all, census.Census{Kinds: kinds})
 	}
-	if len(all) != mostMoments || all.Due()[0].Line != "usual" {
-		t.Errorf("%d moments, and %q is due first", len(all), all.Due()[0].Line)
-	}
-}
-
-// One node crashes at each of its first fsyncs, and only in ways that the hunt may use.
-func TestRecoveries(t *testing.T) {
-	space := surveyed(t, store)
-	for _, without := range [][]string{nil, {"power-loss", "torn-power-loss"}} {
-		s := byRecipe(t, space, "recoveries", Lessons{Without: without}, 1)
-		var all string
-		s.Nemesis.Each(func(step *nemesis.Step) { all += step.String() + "; " })
-		if !regexp.MustCompile(`load.*after: rename, hit: 3,.*fsync, hit: 1,.*hit: 6,`).MatchString(all) ||
-			strings.Contains(all, "power-loss") != (without == nil) {
-			t.Errorf("without %v, the steps are %s", without, all)
-		}
+	if len(all) != mostMoments || all.due()[0].Line != "usual" {
+		t.Errorf("%d moments, and %q is due first", len(all), all.due()[0].Line)
 	}
 }
 
 // Many kinds of calls do not keep a hunt from the lines. Calls that show the same files wait.
 func TestMoments_LinesAndCalls(t *testing.T) {
-	space := surveyed(t, store, "workload.rate=100/s")
+	space := ofMoments(t, "workload.rate=100/s")
 	shown := census.Census{Kinds: []*census.Kind{{Line: "elected", Causes: []census.Cause{{Fault: "kill: one"}}}}}
 	for i := range 20 {
 		shown.Kinds = append(shown.Kinds, &census.Kind{Call: fmt.Sprint("rename f", i), Causes: []census.Cause{{}}})
 	}
-	var all Moments
+	var all moments
 	learnFrom(t, &all, shown)
-	s := byRecipe(t, space, "at-moments", Lessons{Moments: all.Due()}, 1)
+	s := atMoments(t, space, all, 1)
 	var steps string
 	s.Nemesis.Each(func(step *nemesis.Step) { steps += step.String() + "; " })
 	if !regexp.MustCompile(`load: 400.*after: rename.*(kill|pause): leader.*log: elected`).MatchString(steps) ||
 		strings.Contains(steps, "before: rename") {
 		t.Errorf("the steps are %s", steps)
-	}
-}
-
-// A change of the members stays, and needs the changes before it.
-func TestProvokers_Changes(t *testing.T) {
-	if got := provokers([]census.Cause{{Fault: "remove: one"}}); len(got) != 1 || got[0].Fault != "" {
-		t.Errorf("a run would repeat %v", got)
 	}
 }

@@ -1,0 +1,58 @@
+package draw
+
+import (
+	"strings"
+	"time"
+
+	"schism/internal/logline"
+	"schism/nemesis"
+	"schism/run/internal/census"
+)
+
+// Lessons is what a hunt has learned from its runs.
+type Lessons struct {
+	Startup time.Duration // how long the cluster needs to start
+	Slower  int           // how often to double the wait for a recovery
+	// Eased are the settings of a lighter load, such as "workload.keys=20". They replace those that
+	// the hunt chooses.
+	Eased   []string
+	Without []string // kinds of faults to leave out, unless no others are left
+	Moments []Moment // at which to strike, the most urgent first
+	Leader  Leadership
+	// TimeFailovers is true if this run may time failovers. No other run does so meanwhile.
+	TimeFailovers bool
+	Turns         Turns // must not be nil
+}
+
+// Leadership is what the runs of the recipe Failovers have shown.
+type Leadership struct {
+	Tries int  `json:"tries,omitempty"`
+	Known bool `json:"known,omitempty"`
+	// Leads is true if writes stop without the leader, or without the node that is guessed to be it.
+	Leads bool `json:"leads,omitempty"`
+	// Failover is how long they stop; 0: until that node is back.
+	Failover time.Duration `json:"failover,omitempty"`
+	// Forwards is true if the clients of all nodes get their writes to the leader.
+	Forwards bool `json:"forwards,omitempty"`
+}
+
+// Moment is a kind of line or call that the system has shown, and what the hunt has done about it.
+type Moment struct {
+	census.Kind
+	After  bool `json:"after_call,omitempty"` // most calls are two moments
+	Runs   int  `json:"runs"`                 // that have shown it
+	Tried  int  `json:"tried,omitempty"`      // how many steps were to wait for it
+	Struck int  `json:"struck,omitempty"`
+	Missed int  `json:"missed,omitempty"` // how often it did not come in time
+}
+
+// Until returns the condition that waits for the moment at some nodes, or at all. It is optional,
+// so a run tests a plain fault if the moment does not come.
+func (m Moment) Until(at ...nemesis.Selector) nemesis.Condition {
+	name, files, _ := strings.Cut(m.Call, " ")
+	c := &nemesis.Moment{Log: logline.Pattern(m.Line), Before: name, Files: files, At: at, Optional: true}
+	if m.After {
+		c.Before, c.After = "", name
+	}
+	return nemesis.UntilMoment(c)
+}

@@ -1,0 +1,160 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"schism/checker/report"
+	"schism/cluster"
+	"schism/history"
+	"schism/nemesis"
+	"schism/run/hunt/internal/draw"
+	"schism/run/internal/census"
+	"schism/scenario"
+)
+
+// moment is a kind of line or call, and what the hunt has done about it.
+type moment draw.Moment
+
+// moments is all that a hunt knows of them, the oldest first.
+type moments []*moment
+
+// mostMoments limits the kinds of lines, and those of calls.
+const mostMoments = 250
+
+// each calls do for the moment of each condition. They are texts, as a census records them.
+func (all moments) each(conditions []string, do func(i int, m *moment)) {
+	if len(conditions) == 0 {
+		return
+	}
+	for _, m := range all {
+		begin := strings.TrimSuffix((*draw.Moment)(m).Until().String(), "optional: true}") // the nodes may follow
+		for i, c := range conditions {
+			if strings.HasPrefix(c, begin) {
+				do(i, m)
+			}
+		}
+	}
+}
+
+// plan notes the moments of a scenario before it runs, so that other jobs choose other ones.
+func (all moments) plan(s *scenario.Scenario) {
+	var conditions []string
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if step.Until.Moment() != nil {
+			conditions = append(conditions, step.Until.String())
+		}
+	})
+	all.each(conditions, func(_ int, m *moment) { m.Tried++ })
+}
+
+// learn adds what a run has shown.
+func (all *moments) learn(dir history.RunDir) {
+	c, err := census.Load(dir)
+	if err != nil {
+		return // the run ended early, and others will show the same
+	}
+	var conditions []string
+	for _, a := range c.Awaited {
+		conditions = append(conditions, a.Until)
+	}
+	all.each(conditions, func(i int, m *moment) {
+		if c.Awaited[i].Saw != "" {
+			m.Struck++
+			return
+		}
+		m.Missed++
+		if len(m.Causes) > 1 { // the cause whose turn it was makes room for another
+			turn := m.Struck % len(m.Causes)
+			m.Causes = slices.Delete(m.Causes, turn, turn+1)
+		}
+	})
+	for _, k := range c.Kinds {
+		// Before a create or a write, the files are as they were after the last call.
+		if name, _, _ := strings.Cut(k.Call, " "); name != cluster.CallCreate && name != cluster.CallWrite {
+			all.add(k, false)
+		}
+		if k.Call != "" {
+			all.add(k, true)
+		}
+	}
+}
+
+func (all *moments) add(k *census.Kind, after bool) {
+	i := slices.IndexFunc(*all, func(m *moment) bool { return m.Line == k.Line && m.Call == k.Call && m.After == after })
+	if i < 0 {
+		if !all.makeRoom(k.Call != "") {
+			return
+		}
+		i, *all = len(*all), append(*all, &moment{Kind: census.Kind{Line: k.Line, Call: k.Call}, After: after})
+	}
+	(*all)[i].Runs++
+	(*all)[i].Add(k.Count, draw.Provokers(k.Causes)...)
+}
+
+// makeRoom reports whether there is room for another call, or another line. It may forget one that
+// a single run has shown: that most likely has a value which the masking has missed.
+func (all *moments) makeRoom(call bool) bool {
+	same := all.only(call)
+	if len(same) < mostMoments {
+		return true
+	}
+	i := slices.IndexFunc(same, func(m *moment) bool { return m.Runs == 1 && m.Struck == 0 })
+	if i >= 0 {
+		*all = slices.DeleteFunc(*all, func(m *moment) bool { return m == same[i] })
+	}
+	return i >= 0
+}
+
+// only returns the calls, or the lines.
+func (all moments) only(calls bool) moments {
+	return slices.DeleteFunc(slices.Clone(all), func(m *moment) bool { return (m.Call != "") != calls })
+}
+
+// due returns copies of the moments that the hunt can provoke, the most urgent first: those whose
+// turn it is, and of these the rare ones.
+func (all moments) due() (due []draw.Moment) {
+	sorted := slices.SortedStableFunc(slices.Values(all), func(a, b *moment) int {
+		return cmp.Or(a.turn()-b.turn(), a.Count-b.Count)
+	})
+	for _, m := range sorted {
+		own := draw.Moment(*m)
+		own.Causes = slices.Clone(m.Causes)
+		if len(own.Causes) > 0 {
+			due = append(due, own)
+		}
+	}
+	return due
+}
+
+// turn counts the attempts at a moment, and a miss twice. Two kinds begin one turn late: one that
+// may not come again, and one at which the files are mostly the same as at a neighbouring call.
+func (m *moment) turn() int {
+	turn := m.Tried + m.Missed
+	if m.Runs == 1 {
+		turn++
+	}
+	if m.Call != "" && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == m.After {
+		turn++
+	}
+	return turn
+}
+
+// rows describes the moments for the page: calls before lines, and rare ones first.
+func (all moments) rows() (rows []report.HuntMoment) {
+	for _, calls := range []bool{true, false} {
+		same := all.only(calls)
+		slices.SortStableFunc(same, func(a, b *moment) int { return a.Count - b.Count })
+		for _, m := range same {
+			row := report.HuntMoment{When: "after the line", Kind: m.Line, Seen: m.Count, Struck: m.Struck, Missed: m.Missed}
+			if name, files, _ := strings.Cut(m.Call, " "); m.After {
+				row.When, row.Kind = "after "+name, files
+			} else if calls {
+				row.When, row.Kind = "before "+name, files
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
