@@ -60,8 +60,7 @@ type composed interface {
 }
 
 func (c *ClusterSpec) external() (external, bool) {
-	system, ok := commands.Without(c.Options).(external)
-	return system, ok
+	return commands.As[external](c.Options)
 }
 
 // sized reports whether the number of nodes is valid.

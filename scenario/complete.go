@@ -51,7 +51,7 @@ func (s *Scenario) completeSystem(c *ClusterSpec, d *strictyaml.Document) {
 
 // findTools finds the programs that commands name by a path from the scenario.
 func (s *Scenario) findTools(c *ClusterSpec, d *strictyaml.Document) {
-	system, ok := commands.Without(c.Options).(*program.Settings)
+	system, ok := commands.As[*program.Settings](c.Options)
 	if !ok {
 		return
 	}

@@ -64,7 +64,7 @@ func (s *Scenario) StrikesClients() bool {
 
 // findServices finds the services of a compose file that are no nodes, and that faults name.
 func (s *Scenario) findServices() {
-	if file, ok := commands.Without(s.Cluster.Options).(*compose.Project); ok {
+	if file, ok := commands.As[*compose.Project](s.Cluster.Options); ok {
 		named := s.Nemesis.Outsiders(s.Nodes())
 		s.services = file.UseServices(slices.DeleteFunc(named, func(n string) bool { return n == history.Clients }))
 	}

@@ -79,7 +79,7 @@ func checkMembers(s *Scenario, d *strictyaml.Document) {
 	default:
 		checkChangeable(s, "spares", at, d)
 	}
-	if p, ok := commands.Without(c.Options).(*program.Settings); ok && s.Membership() != nil && d.Failures() == 0 {
+	if p, ok := commands.As[*program.Settings](c.Options); ok && s.Membership() != nil && d.Failures() == 0 {
 		p.CheckAdded(d)
 	}
 	free := !c.spares.IsZero()

@@ -61,6 +61,12 @@ func Without(s systems.System) systems.System {
 	return s
 }
 
+// As reports whether a system was a T before Give, and returns that.
+func As[T any](s systems.System) (T, bool) {
+	system, ok := Without(s).(T)
+	return system, ok
+}
+
 // Check reports a wrong setup, and templates that fail for any of the nodes.
 func (s Set) Check(system any, views []cluster.View, d *strictyaml.Document) {
 	s.Setup.check(system, views, d)

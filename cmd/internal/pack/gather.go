@@ -63,7 +63,7 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 			n.warn("%s belongs to a database that stays, so it is not in the pack", file.Value)
 		}
 	}
-	if project, ok := commands.Without(s.Cluster.Options).(*compose.Project); ok {
+	if project, ok := commands.As[*compose.Project](s.Cluster.Options); ok {
 		n.stack(yamlnode.Field(cluster, "compose"), project)
 	}
 	if program, ok := s.Client.Options.(*exec.Driver); ok {
