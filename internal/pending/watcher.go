@@ -50,13 +50,11 @@ func Watch(ctx context.Context, name, what string, say func(line string)) (_ con
 	stopped := make(chan struct{})
 	var speaker sync.WaitGroup
 	speaker.Go(func() {
-		tick := time.NewTicker(beat)
-		defer tick.Stop()
-		for {
+		for tick := time.Tick(beat); ; {
 			select {
 			case <-stopped:
 				return
-			case <-tick.C:
+			case <-tick:
 				for _, line := range lines(w.due()) {
 					say(line)
 				}

@@ -9,12 +9,10 @@ import (
 
 // For waits for span. It returns false if ctx ends first.
 func For(ctx context.Context, span time.Duration) bool {
-	timer := time.NewTimer(span)
-	defer timer.Stop()
 	select {
 	case <-ctx.Done():
 		return false
-	case <-timer.C:
+	case <-time.After(span):
 		return true
 	}
 }
@@ -26,5 +24,15 @@ func Once(ctx context.Context, cond func() bool, act func()) {
 			act()
 			return
 		}
+	}
+}
+
+// Over reports, without waiting, whether done is closed.
+func Over(done <-chan struct{}) bool {
+	select {
+	case <-done:
+		return true
+	default:
+		return false
 	}
 }
