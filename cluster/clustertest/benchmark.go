@@ -24,12 +24,6 @@ func processorTime() (sum time.Duration) {
 // if they take much less.
 func Benchmark(b *testing.B, runtime cluster.Runtime) {
 	program, nodes := testProgram(b), cluster.Names(5)
-	must := func(b *testing.B, err error) {
-		b.Helper()
-		if err != nil {
-			b.Fatal(err)
-		}
-	}
 	start := func(b *testing.B) cluster.Cluster {
 		spec := testSpec(b, program)
 		spec.Nodes, spec.Log = nodes, func(string, ...any) {}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -162,9 +163,7 @@ func launch(t *testing.T, runtime cluster.Runtime, spec cluster.Spec) *bench {
 	if errors.Is(err, errors.ErrUnsupported) {
 		t.Skip(err)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	b.Cluster = c
 	b.n1, b.n2, b.n3 = At(c, "n1"), At(c, "n2"), At(c, "n3")
 	for _, name := range (cluster.View{Nodes: spec.Nodes, Spares: spec.Spares}).Founders() {
@@ -204,6 +203,23 @@ func (b *bench) reported() []cluster.Incident {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return append([]cluster.Incident(nil), b.incidents...)
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// wantMentioned checks that an error has each of these texts.
+func wantMentioned(t *testing.T, err error, texts ...string) {
+	t.Helper()
+	for _, want := range texts {
+		if !strings.Contains(err.Error(), want) {
+			t.Errorf("the error does not mention %q: %v", want, err)
+		}
+	}
 }
 
 // Eventually polls until ok is true. After the time within, it fails with what was missing and the

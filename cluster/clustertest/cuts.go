@@ -149,9 +149,7 @@ func (b *bench) wantProbes(t *testing.T, cut []cluster.Link) {
 	t.Helper()
 	all := cluster.AllLinks(b.Nodes())
 	got, err := b.Probe(t.Context(), all, silence)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for _, l := range all {
 		arrived, probed := got[l]
 		if !probed {
@@ -165,9 +163,7 @@ func (b *bench) wantProbes(t *testing.T, cut []cluster.Link) {
 
 func (b *bench) cut(t *testing.T, links []cluster.Link) {
 	t.Helper()
-	if err := b.SetCuts(t.Context(), links); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.SetCuts(t.Context(), links))
 }
 
 // wantSilence sends a request that must not arrive. The sender must not learn anything: neither an

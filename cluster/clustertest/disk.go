@@ -31,9 +31,7 @@ func diskFiles(t *testing.T, b *bench) {
 	if got, err := b.ReadFile(ctx, "n2", "note"); err != nil || string(got) != "as it was written" {
 		t.Errorf("n2 has %q on its disk, %v", got, err)
 	}
-	if err := b.WriteFile(ctx, "n2", "note", []byte("as it decayed")); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.WriteFile(ctx, "n2", "note", []byte("as it decayed")))
 	if got, err := b.ReadFile(ctx, "n2", "note"); err != nil || string(got) != "as it decayed" {
 		t.Errorf("n2 has %q on its disk after the change, %v", got, err)
 	}

@@ -2,7 +2,6 @@ package clustertest
 
 import (
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"schism/cluster"
@@ -25,11 +24,7 @@ func startFailing(t *testing.T, runtime cluster.Runtime, program cluster.Program
 		_ = c.Close(t.Context())
 		t.Fatal("Start succeeded although n2 exits at once")
 	}
-	for _, want := range []string{"n2", "last words"} {
-		if !strings.Contains(err.Error(), want) {
-			t.Errorf("the error does not mention %q: %v", want, err)
-		}
-	}
+	wantMentioned(t, err, "n2", "last words")
 	b := startSpec(t, runtime, good)
 	b.n1.wantAnswer(t, b.n2)
 }
@@ -41,7 +36,5 @@ func binaryMissing(t *testing.T, runtime cluster.Runtime, program cluster.Progra
 		_ = c.Close(t.Context())
 		t.Fatal("Start succeeded without a binary")
 	}
-	if !strings.Contains(err.Error(), "no-such-binary") {
-		t.Errorf("the error does not name the binary: %v", err)
-	}
+	wantMentioned(t, err, "no-such-binary")
 }

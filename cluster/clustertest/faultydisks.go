@@ -46,9 +46,7 @@ func losePower(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 		b.n2.Spawn(t) // it never syncs its file
 		b.kill(t, b.n2)
 		lost, err := b.ChangeDisk(t.Context(), "n2", cluster.DiskChange{Do: cluster.LosePower})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		t.Log(lost)
 		b.restart(t, b.n2)
 		if got := b.n2.Read(t, "note"); got != text {
@@ -73,9 +71,7 @@ func losePower(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 // killInCall checks that a node goes away while its disk holds an fsync, which then has no effect.
 func killInCall(t *testing.T, b *bench, disks cluster.DiskCalls) {
 	ctx := t.Context()
-	if err := disks.TrapDiskCall(ctx, "n2", cluster.DiskTrap{Call: cluster.CallFsync, Files: "note"}); err != nil {
-		t.Fatal(err)
-	}
+	must(t, disks.TrapDiskCall(ctx, "n2", cluster.DiskTrap{Call: cluster.CallFsync, Files: "note"}))
 	written := make(chan error, 1)
 	go func() { written <- b.n2.call("PUT", "/data/note", nil, "held", new(string)) }()
 	held := func() (bool, string) {
@@ -88,9 +84,7 @@ func killInCall(t *testing.T, b *bench, disks cluster.DiskCalls) {
 		t.Errorf("the fsync went on before the node was gone: %s", seen)
 	}
 	_, err := b.ChangeDisk(ctx, "n2", cluster.DiskChange{Do: cluster.LosePower})
-	if err = errors.Join(err, disks.TrapDiskCall(ctx, "n2", cluster.DiskTrap{})); err != nil {
-		t.Fatal(err)
-	}
+	must(t, errors.Join(err, disks.TrapDiskCall(ctx, "n2", cluster.DiskTrap{})))
 	b.restart(t, b.n2)
 	if got := b.n2.Read(t, "note"); got != "second" {
 		t.Errorf("the file has %q after a power loss before its fsync", got)
@@ -102,8 +96,7 @@ func failDisk(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 	b := faulty(t, runtime, program)
 	ctx := t.Context()
 	write := func(node *Node) string {
-		var ok string
-		if err := node.call("PUT", "/data/note", nil, "text", &ok); err != nil {
+		if err := node.call("PUT", "/data/note", nil, "text", new(string)); err != nil {
 			return err.Error()
 		}
 		return ""
@@ -119,9 +112,7 @@ func failDisk(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 		{cluster.DiskFault{Broken: true}, "input/output error"},
 		{cluster.DiskFault{Slow: prompt / 10}, ""},
 	} {
-		if err := b.SetDiskFault(ctx, "n2", c.fault); err != nil {
-			t.Fatal(err)
-		}
+		must(t, b.SetDiskFault(ctx, "n2", c.fault))
 		began := time.Now()
 		if got := write(b.n2); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%+v: a write of the node returned %q, want %q", c.fault, got, c.want)
@@ -136,9 +127,7 @@ func failDisk(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 		if got := write(b.n1); got != "" {
 			t.Errorf("%+v at n2: a write of n1 returned %q", c.fault, got)
 		}
-		if err := b.SetDiskFault(ctx, "n2", cluster.DiskFault{}); err != nil {
-			t.Fatal(err)
-		}
+		must(t, b.SetDiskFault(ctx, "n2", cluster.DiskFault{}))
 		if got := write(b.n2); got != "" {
 			t.Errorf("after %+v: a write of the node returned %q", c.fault, got)
 		}

@@ -2,6 +2,8 @@ package clustertest
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -26,9 +28,7 @@ func rateLimit(t *testing.T, b *bench) {
 	// 12 kB within the wait, and a burst of two seconds' worth.
 	limited := [2]int{1, 80}
 	b.wantTransferred(t, "limited", map[cluster.Link][2]int{n1n2: limited, n2n1: {120, 120}})
-	if err := b.SetCuts(t.Context(), []cluster.Link{n3n2}); err != nil {
-		t.Fatal(err)
-	}
+	b.cut(t, []cluster.Link{n3n2})
 	b.kill(t, b.n2)
 	b.restart(t, b.n2)
 	b.wantTransferred(t, "beside a cut, after a restart", map[cluster.Link][2]int{n1n2: limited, n3n2: {0, 0}})
@@ -58,13 +58,9 @@ func delay(t *testing.T, b *bench) {
 	b.impair(t, map[cluster.Link]cluster.Impairment{n1n2: {Delay: by, Jitter: jitter}})
 	b.wantDelay(t, "delayed", n1n2, by-jitter, prompt)
 	b.wantDelay(t, "the way back", n2n1, 0, by-jitter)
-	if err := b.SetCuts(t.Context(), []cluster.Link{n1n2}); err != nil {
-		t.Fatal(err)
-	}
+	b.cut(t, []cluster.Link{n1n2})
 	b.wantTransferred(t, "delayed and cut", map[cluster.Link][2]int{n1n2: {0, 0}, n2n1: {120, 120}})
-	if err := b.SetCuts(t.Context(), nil); err != nil {
-		t.Fatal(err)
-	}
+	b.cut(t, nil)
 	b.impair(t, nil)
 	b.wantDelay(t, "healed", n1n2, 0, by-jitter)
 }
@@ -75,9 +71,7 @@ func (b *bench) wantDelay(t *testing.T, when string, link cluster.Link, least, m
 	slow := cluster.Load{Messages: 20, Size: 200, Over: 200 * time.Millisecond, Wait: prompt}
 	Eventually(t, when, patience, func() (bool, string) {
 		arrived, err := b.SendLoad(t.Context(), []cluster.Link{link}, slow)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		a := arrived[link]
 		return a.Messages == slow.Messages && a.Fastest >= least && a.Fastest <= most,
 			fmt.Sprintf("%d of %d messages arrived over %v, after %v to %v", a.Messages, slow.Messages, link, a.Fastest,
@@ -87,9 +81,7 @@ func (b *bench) wantDelay(t *testing.T, when string, link cluster.Link, least, m
 
 func (b *bench) impair(t *testing.T, links map[cluster.Link]cluster.Impairment) {
 	t.Helper()
-	if err := b.Impair(t.Context(), links); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.Impair(t.Context(), links))
 }
 
 // wantTransferred fails unless the number of messages that arrive over each link is between two
@@ -97,15 +89,10 @@ func (b *bench) impair(t *testing.T, links map[cluster.Link]cluster.Impairment) 
 // too many.
 func (b *bench) wantTransferred(t *testing.T, when string, want map[cluster.Link][2]int) {
 	t.Helper()
-	var links []cluster.Link
-	for l := range want {
-		links = append(links, l)
-	}
+	links := slices.Collect(maps.Keys(want))
 	Eventually(t, when, resume, func() (enough bool, state string) {
 		arrived, err := b.SendLoad(t.Context(), links, load)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		for l, bounds := range want {
 			got := arrived[l].Messages
 			count := fmt.Sprintf("%d of %d messages arrived over %v, want %d to %d",

@@ -32,9 +32,7 @@ func started(t *testing.T, b *bench) {
 			return strings.Contains(log, n.Name+" started"), log
 		})
 	}
-	if got := b.reported(); len(got) > 0 {
-		t.Errorf("incidents: %v", got)
-	}
+	b.wantNoIncidents(t)
 }
 
 // addresses checks that each port of each node has its own address, and keeps it over a restart.
@@ -53,16 +51,13 @@ func addresses(t *testing.T, b *bench) {
 // kill checks that the process is gone when KillNode returns, and that nothing answers.
 func kill(t *testing.T, b *bench) {
 	b.kill(t, b.n2)
-	var pid int
-	if err := b.n2.call("GET", "/pid", nil, "", &pid); err == nil {
+	if err := b.n2.call("GET", "/pid", nil, "", new(int)); err == nil {
 		t.Error("the killed node answered on its client port")
 	}
 	if r := b.n1.Ask(t, "n2", "anyone", silence); r.Failure == "" {
 		t.Errorf("the killed node answered on its peer port: %q", r.Answer)
 	}
-	if got := b.reported(); len(got) > 0 {
-		t.Errorf("a kill that was ordered was reported as an incident: %v", got)
-	}
+	b.wantNoIncidents(t) // the kill was ordered
 }
 
 // killChildren checks that a kill also ends a node's children. A child that survived would keep the
@@ -132,9 +127,7 @@ func pause(t *testing.T, b *bench) {
 	if r := b.n1.Ask(t, "n2", "asleep", silence); r.Failure != "timeout" || r.Bytes > 0 {
 		t.Errorf("a paused node was asked, and came: %+v", r)
 	}
-	if err := b.ResumeNode(t.Context(), "n2"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.ResumeNode(t.Context(), "n2"))
 	b.wantState(t, b.n2, cluster.Running)
 	b.n1.wantAnswer(t, b.n2)
 	if got := b.n2.PID(t); got != pid {
@@ -182,13 +175,10 @@ func closeTwice(t *testing.T, runtime cluster.Runtime, program cluster.Program) 
 	}
 	b.n3.Write(t, "note", "to be removed")
 	for range 2 {
-		if err := b.Close(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		must(t, b.Close(t.Context()))
 	}
 	for _, n := range b.nodes() {
-		var pid int
-		if err := n.call("GET", "/pid", nil, "", &pid); err == nil {
+		if err := n.call("GET", "/pid", nil, "", new(int)); err == nil {
 			t.Errorf("%s answers after Close", n.Name)
 		}
 		b.log(t, n)
@@ -196,9 +186,7 @@ func closeTwice(t *testing.T, runtime cluster.Runtime, program cluster.Program) 
 	if err := b.StartNode(t.Context(), "n1"); err == nil {
 		t.Error("a closed cluster started a node")
 	}
-	if got := b.reported(); len(got) > 0 {
-		t.Errorf("incidents: %v", got)
-	}
+	b.wantNoIncidents(t)
 }
 
 // twoClusters checks that two runs at the same time, with the same node names, do not affect each
@@ -210,9 +198,7 @@ func twoClusters(t *testing.T, runtime cluster.Runtime, program cluster.Program)
 	b.cut(t, cluster.AllLinks(b.Nodes()))
 	other.n1.wantAnswer(t, other.n2)
 	b.n1.wantSilence(t, b.n2, "cut")
-	if err := b.Close(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.Close(t.Context()))
 	other.n2.wantAnswer(t, other.n3)
 	if got := other.n2.Read(t, "note"); got != "of the other" {
 		t.Errorf("the other cluster's n2 reads %q", got)
@@ -221,17 +207,13 @@ func twoClusters(t *testing.T, runtime cluster.Runtime, program cluster.Program)
 
 func (b *bench) kill(t *testing.T, n *Node) {
 	t.Helper()
-	if err := b.KillNode(t.Context(), n.Name); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.KillNode(t.Context(), n.Name))
 	b.wantState(t, n, cluster.Stopped)
 }
 
 func (b *bench) restart(t *testing.T, n *Node) {
 	t.Helper()
-	if err := b.StartNode(t.Context(), n.Name); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.StartNode(t.Context(), n.Name))
 	n.AwaitUp(t)
 	b.wantState(t, n, cluster.Running)
 }
@@ -240,6 +222,13 @@ func (b *bench) wantState(t *testing.T, n *Node, want cluster.State) {
 	t.Helper()
 	if got, err := b.State(t.Context(), n.Name); err != nil || got != want {
 		t.Fatalf("state of %s: %v, %v; want %v", n.Name, got, err, want)
+	}
+}
+
+func (b *bench) wantNoIncidents(t *testing.T) {
+	t.Helper()
+	if got := b.reported(); len(got) > 0 {
+		t.Errorf("incidents: %v", got)
 	}
 }
 
@@ -253,9 +242,7 @@ func (b *bench) needs(t *testing.T, fault string) {
 
 func (b *bench) pause(t *testing.T, n *Node) {
 	t.Helper()
-	if err := b.PauseNode(t.Context(), n.Name); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.PauseNode(t.Context(), n.Name))
 	b.wantState(t, n, cluster.Paused)
 }
 
@@ -272,9 +259,7 @@ func (b *bench) addresses() []string {
 func (b *bench) log(t *testing.T, n *Node) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(b.spec.Dir, "nodes", n.Name, n.Name+".log"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return string(text)
 }
 

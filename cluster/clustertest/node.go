@@ -74,19 +74,18 @@ func (n *Node) call(method, path string, query url.Values, body string, out any)
 	return json.Unmarshal(b, out)
 }
 
-func (n *Node) must(t *testing.T, method, path string, query url.Values, body string, out any) {
+// order is call for an order that must succeed. It returns the answer.
+func order[T any](t *testing.T, n *Node, method, path string, query url.Values, body string) (answer T) {
 	t.Helper()
-	if err := n.call(method, path, query, body, out); err != nil {
-		t.Fatal(err)
-	}
+	must(t, n.call(method, path, query, body, &answer))
+	return answer
 }
 
 // AwaitUp waits until the node answers.
 func (n *Node) AwaitUp(t *testing.T) {
 	t.Helper()
-	var pid int
 	Eventually(t, n.Name+" answers on its client port", patience, func() (bool, string) {
-		err := n.call("GET", "/pid", nil, "", &pid)
+		err := n.call("GET", "/pid", nil, "", new(int))
 		return err == nil, fmt.Sprint(err)
 	})
 }
@@ -94,55 +93,45 @@ func (n *Node) AwaitUp(t *testing.T) {
 // PID returns the process id that the node itself sees.
 func (n *Node) PID(t *testing.T) int {
 	t.Helper()
-	var pid int
-	n.must(t, "GET", "/pid", nil, "", &pid)
-	return pid
+	return order[int](t, n, "GET", "/pid", nil, "")
 }
 
 // Clock returns how far the node's wall clock is from the right time.
 func (n *Node) Clock(t *testing.T) time.Duration {
 	t.Helper()
-	var now int64
-	n.must(t, "GET", "/time", nil, "", &now)
+	now := order[int64](t, n, "GET", "/time", nil, "")
 	return time.Until(time.Unix(0, now))
 }
 
 // View returns what the node knows about its cluster.
 func (n *Node) View(t *testing.T) cluster.View {
 	t.Helper()
-	var v cluster.View
-	n.must(t, "GET", "/view", nil, "", &v)
-	return v
+	return order[cluster.View](t, n, "GET", "/view", nil, "")
 }
 
 // Write stores a file in the node's data directory, and syncs it.
 func (n *Node) Write(t *testing.T, name, text string) {
 	t.Helper()
-	var ok string
-	n.must(t, "PUT", "/data/"+name, nil, text, &ok)
+	order[string](t, n, "PUT", "/data/"+name, nil, text)
 }
 
 // Read returns a file from the node's data directory.
 func (n *Node) Read(t *testing.T, name string) string {
 	t.Helper()
-	var text string
-	n.must(t, "GET", "/data/"+name, nil, "", &text)
-	return text
+	return order[string](t, n, "GET", "/data/"+name, nil, "")
 }
 
 // Log makes the node print a line.
 func (n *Node) Log(t *testing.T, text string) {
 	t.Helper()
-	var ok string
-	n.must(t, "POST", "/log", url.Values{"text": {text}}, "", &ok)
+	order[string](t, n, "POST", "/log", url.Values{"text": {text}}, "")
 }
 
 // Spawn makes the node start a child that appends to the file "beats" forever. It returns the
 // process id that the node sees.
 func (n *Node) Spawn(t *testing.T) int {
 	t.Helper()
-	var pid int
-	n.must(t, "POST", "/spawn", nil, "", &pid)
+	pid := order[int](t, n, "POST", "/spawn", nil, "")
 	Eventually(t, "a beat of "+n.Name+"'s child", patience, func() (bool, string) {
 		var beats string
 		err := n.call("GET", "/data/beats", nil, "", &beats)
@@ -153,25 +142,20 @@ func (n *Node) Spawn(t *testing.T) int {
 
 // Exit makes the node exit by itself with status 7. There is no answer.
 func (n *Node) Exit() {
-	var none string
-	_ = n.call("POST", "/exit", nil, "", &none) // the connection breaks, as expected
+	_ = n.call("POST", "/exit", nil, "", new(string)) // the connection breaks, as expected
 }
 
 // Ask makes the node send one request to another node over a new connection, and waits for the
 // answer.
 func (n *Node) Ask(t *testing.T, to, text string, wait time.Duration) Reply {
 	t.Helper()
-	var r Reply
-	n.must(t, "POST", "/ask", url.Values{"to": {to}, "text": {text}, "wait": {wait.String()}}, "", &r)
-	return r
+	return order[Reply](t, n, "POST", "/ask", url.Values{"to": {to}, "text": {text}, "wait": {wait.String()}}, "")
 }
 
 // Heard returns what the node has received.
 func (n *Node) Heard(t *testing.T) Heard {
 	t.Helper()
-	var h Heard
-	n.must(t, "GET", "/heard", nil, "", &h)
-	return h
+	return order[Heard](t, n, "GET", "/heard", nil, "")
 }
 
 // HasHeard reports whether a request with this text arrived.
@@ -183,29 +167,24 @@ func (n *Node) HasHeard(t *testing.T, text string) bool {
 // Open makes the node dial another node. Both ends keep the connection under this id.
 func (n *Node) Open(t *testing.T, to, id string) {
 	t.Helper()
-	var ok string
-	n.must(t, "POST", "/streams/"+id, url.Values{"to": {to}}, "", &ok)
+	order[string](t, n, "POST", "/streams/"+id, url.Values{"to": {to}}, "")
 }
 
 // Push makes the node send count more numbered lines over its end of a stream. It does not wait for
 // them.
 func (n *Node) Push(t *testing.T, id string, count int) {
 	t.Helper()
-	var ok string
-	n.must(t, "POST", "/streams/"+id+"/push", url.Values{"n": {fmt.Sprint(count)}}, "", &ok)
+	order[string](t, n, "POST", "/streams/"+id+"/push", url.Values{"n": {fmt.Sprint(count)}}, "")
 }
 
 // Hang makes the node close its end of a stream.
 func (n *Node) Hang(t *testing.T, id string) {
 	t.Helper()
-	var ok string
-	n.must(t, "POST", "/streams/"+id+"/close", nil, "", &ok)
+	order[string](t, n, "POST", "/streams/"+id+"/close", nil, "")
 }
 
 // Stream returns how the node sees a stream.
 func (n *Node) Stream(t *testing.T, id string) Stream {
 	t.Helper()
-	var s Stream
-	n.must(t, "GET", "/streams/"+id, nil, "", &s)
-	return s
+	return order[Stream](t, n, "GET", "/streams/"+id, nil, "")
 }

@@ -1,7 +1,6 @@
 package clustertest
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -31,13 +30,10 @@ func readyLate(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 			spec := Spec(t, program)
 			spec.Nodes = cluster.Names(2)
 			started, err := runtime.Start(t.Context(), spec)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			defer closeCluster(t, started)
 			for _, name := range started.Nodes() {
-				var ok string
-				if err := At(started, name).call("GET", "/after/0s", nil, "", &ok); err != nil {
+				if err := At(started, name).call("GET", "/after/0s", nil, "", new(string)); err != nil {
 					t.Errorf("%s is not ready: %v", name, err)
 				}
 			}
@@ -63,9 +59,5 @@ func neverReady(t *testing.T, runtime cluster.Runtime, program cluster.Program) 
 		t.Fatal("Start succeeded although n2 does not open its client port")
 	}
 	t.Log(err)
-	for _, want := range []string{"n2", "not ready within 10s", "port client", "n2 started"} {
-		if !strings.Contains(err.Error(), want) {
-			t.Errorf("the error does not mention %q: %v", want, err)
-		}
-	}
+	wantMentioned(t, err, "n2", "not ready within 10s", "port client", "n2 started")
 }

@@ -32,9 +32,7 @@ func renew(faultyDisks bool) func(*testing.T, cluster.Runtime, cluster.Program) 
 		}
 		with := func(n *Node, r cluster.Renewal) {
 			b.kill(t, n)
-			if err := renewer.Renew(t.Context(), n.Name, r); err != nil {
-				t.Fatal(err)
-			}
+			must(t, renewer.Renew(t.Context(), n.Name, r))
 			b.restart(t, n)
 		}
 		b.n2.Write(t, "note", "old")

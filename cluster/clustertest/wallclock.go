@@ -31,9 +31,7 @@ func wrongClock(t *testing.T, b *bench) {
 	}
 	set := func(s cluster.ClockShift) {
 		t.Helper()
-		if err := b.SetWallClock(ctx, "n2", s); err != nil {
-			t.Fatal(err)
-		}
+		must(t, b.SetWallClock(ctx, "n2", s))
 	}
 	expect(0, 2)
 	set(cluster.ClockShift{Offset: -time.Hour})
@@ -44,16 +42,12 @@ func wrongClock(t *testing.T, b *bench) {
 	}
 	b.restart(t, b.n2)
 	expect(-time.Hour, 1)
-	if err := b.PauseNode(ctx, "n2"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.PauseNode(ctx, "n2"))
 	set(cluster.ClockShift{Offset: time.Hour})
 	if state, err := b.State(ctx, "n2"); err != nil || state != cluster.Paused {
 		t.Errorf("the paused node is %s, %v", state, err)
 	}
-	if err := b.ResumeNode(ctx, "n2"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, b.ResumeNode(ctx, "n2"))
 	expect(time.Hour, 1)
 	set(cluster.ClockShift{})
 	expect(0, 1)

@@ -5,6 +5,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -52,7 +53,7 @@ func main() {
 	if err := json.Unmarshal([]byte(*args), &view); err != nil {
 		log.Fatalf("testnode: -view: %v", err)
 	}
-	n := newNode(view)
+	n := &node{view: view, streams: map[string]*stream{}}
 	go func() { log.Fatal(n.servePeers()) }()
 	log.Printf("%s started", view.Node)
 	clients, err := listenAfter(*late, view.Listen["client"])
@@ -91,57 +92,44 @@ func listenAfter(late time.Duration, address string) (net.Listener, error) {
 
 // routes returns the handler of the client port, which takes the orders and questions of the suite.
 func (n *node) routes() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /view", func(w http.ResponseWriter, _ *http.Request) { answer(w, n.view) })
-	mux.HandleFunc("GET /pid", func(w http.ResponseWriter, _ *http.Request) { answer(w, os.Getpid()) })
-	mux.HandleFunc("GET /time", func(w http.ResponseWriter, _ *http.Request) { answer(w, time.Now().UnixNano()) })
-	began := time.Now()
-	mux.HandleFunc("GET /after/{time}", func(w http.ResponseWriter, r *http.Request) {
-		wait, err := time.ParseDuration(r.PathValue("time"))
-		if err != nil || time.Since(began) < wait {
-			http.Error(w, "not yet", http.StatusServiceUnavailable)
-			return
-		}
-		answer(w, "ok")
-	})
-	mux.HandleFunc("GET /heard", func(w http.ResponseWriter, _ *http.Request) { answer(w, n.heard()) })
-	mux.HandleFunc("POST /exit", func(http.ResponseWriter, *http.Request) {
-		log.Printf("%s exits because it was told to", n.view.Node)
-		os.Exit(7)
-	})
-	mux.HandleFunc("POST /log", func(w http.ResponseWriter, r *http.Request) {
-		log.Print(r.FormValue("text"))
-		answer(w, "ok")
-	})
-	mux.HandleFunc("POST /spawn", func(w http.ResponseWriter, _ *http.Request) {
-		child := exec.Command(os.Args[0], "-beat", filepath.Join(n.view.Data, "beats"))
-		if err := child.Start(); err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
-			return
-		}
-		answer(w, child.Process.Pid)
-	})
-	mux.HandleFunc("PUT /data/{name}", n.put)
-	mux.HandleFunc("GET /data/{name}", n.get)
-	mux.HandleFunc("POST /ask", func(w http.ResponseWriter, r *http.Request) {
-		wait, err := time.ParseDuration(r.FormValue("wait"))
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadRequest)
-			return
-		}
-		answer(w, n.ask(r.FormValue("to"), r.FormValue("text"), wait))
-	})
-	mux.HandleFunc("POST /streams/{id}", n.openStream)
-	mux.HandleFunc("POST /streams/{id}/push", n.pushStream)
-	mux.HandleFunc("POST /streams/{id}/close", n.closeStream)
-	mux.HandleFunc("GET /streams/{id}", func(w http.ResponseWriter, r *http.Request) {
-		s := n.stream(r.PathValue("id"))
-		if s == nil {
-			http.Error(w, "no such stream", http.StatusNotFound)
-			return
-		}
-		answer(w, s.status())
-	})
+	mux, began := http.NewServeMux(), time.Now()
+	for pattern, do := range map[string]order{
+		"GET /view":  func(*http.Request) (any, error) { return n.view, nil },
+		"GET /pid":   func(*http.Request) (any, error) { return os.Getpid(), nil },
+		"GET /time":  func(*http.Request) (any, error) { return time.Now().UnixNano(), nil },
+		"GET /heard": func(*http.Request) (any, error) { return n.heard(), nil },
+		"GET /after/{time}": func(r *http.Request) (any, error) {
+			if wait, err := time.ParseDuration(r.PathValue("time")); err != nil || time.Since(began) < wait {
+				return nil, errors.New("not yet")
+			}
+			return "ok", nil
+		},
+		"POST /exit": func(*http.Request) (any, error) {
+			log.Printf("%s exits because it was told to", n.view.Node)
+			os.Exit(7)
+			return nil, nil
+		},
+		"POST /log": func(r *http.Request) (any, error) {
+			log.Print(r.FormValue("text"))
+			return "ok", nil
+		},
+		"POST /ask": func(r *http.Request) (any, error) {
+			wait, err := time.ParseDuration(r.FormValue("wait"))
+			if err != nil {
+				return nil, err
+			}
+			return n.ask(r.FormValue("to"), r.FormValue("text"), wait), nil
+		},
+		"POST /spawn":              n.spawn,
+		"PUT /data/{name}":         n.put,
+		"GET /data/{name}":         n.get,
+		"POST /streams/{id}":       n.openStream,
+		"POST /streams/{id}/push":  n.pushStream,
+		"POST /streams/{id}/close": n.closeStream,
+		"GET /streams/{id}":        n.showStream,
+	} {
+		mux.Handle(pattern, do)
+	}
 	return mux
 }
 
@@ -154,68 +142,77 @@ func beatOn(path string) error {
 	return err
 }
 
-func answer(w http.ResponseWriter, v any) {
+// order carries out a request of the suite, and returns its answer.
+type order func(*http.Request) (any, error)
+
+func (do order) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	answer, err := do(r)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
 	w.Header().Set("Content-Type", "application/json")
-	if err := json.NewEncoder(w).Encode(v); err != nil {
+	if err := json.NewEncoder(w).Encode(answer); err != nil {
 		log.Printf("answer: %v", err)
 	}
 }
 
+func (n *node) spawn(*http.Request) (any, error) {
+	child := exec.Command(os.Args[0], "-beat", filepath.Join(n.view.Data, "beats"))
+	if err := child.Start(); err != nil {
+		return nil, err
+	}
+	return child.Process.Pid, nil
+}
+
 // put writes a file, and answers only when the file is on disk. So after a kill, everything that
 // was acknowledged must still be there.
-func (n *node) put(w http.ResponseWriter, r *http.Request) {
-	err := func() error {
-		f, err := os.Create(filepath.Join(n.view.Data, r.PathValue("name")))
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		if _, err := io.Copy(f, r.Body); err != nil {
-			return err
-		}
-		return f.Sync()
-	}()
+func (n *node) put(r *http.Request) (any, error) {
+	f, err := os.Create(filepath.Join(n.view.Data, r.PathValue("name")))
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-		return
+		return nil, err
 	}
-	answer(w, "ok")
+	defer f.Close()
+	if _, err := io.Copy(f, r.Body); err != nil {
+		return nil, err
+	}
+	return "ok", f.Sync()
 }
 
-func (n *node) get(w http.ResponseWriter, r *http.Request) {
+func (n *node) get(r *http.Request) (any, error) {
 	b, err := os.ReadFile(filepath.Join(n.view.Data, r.PathValue("name")))
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusNotFound)
-		return
-	}
-	answer(w, string(b))
+	return string(b), err
 }
 
-func (n *node) openStream(w http.ResponseWriter, r *http.Request) {
-	if err := n.dialStream(r.FormValue("to"), r.PathValue("id")); err != nil {
-		http.Error(w, err.Error(), http.StatusBadGateway)
-		return
-	}
-	answer(w, "ok")
+func (n *node) openStream(r *http.Request) (any, error) {
+	return "ok", n.dialStream(r.FormValue("to"), r.PathValue("id"))
 }
 
-func (n *node) pushStream(w http.ResponseWriter, r *http.Request) {
+func (n *node) pushStream(r *http.Request) (any, error) {
 	count, err := strconv.Atoi(r.FormValue("n"))
 	s := n.stream(r.PathValue("id"))
 	if err != nil || s == nil {
-		http.Error(w, fmt.Sprintf("stream known: %t; n: %v", s != nil, err), http.StatusBadRequest)
-		return
+		return nil, fmt.Errorf("stream known: %t; n: %v", s != nil, err)
 	}
-	s.push(count)
-	answer(w, "ok")
+	s.orders <- count
+	return "ok", nil
 }
 
-func (n *node) closeStream(w http.ResponseWriter, r *http.Request) {
+var errNoStream = errors.New("no such stream")
+
+func (n *node) closeStream(r *http.Request) (any, error) {
 	s := n.stream(r.PathValue("id"))
 	if s == nil {
-		http.Error(w, "no such stream", http.StatusNotFound)
-		return
+		return nil, errNoStream
 	}
-	s.close()
-	answer(w, "ok")
+	s.conn.Close()
+	return "ok", nil
+}
+
+func (n *node) showStream(r *http.Request) (any, error) {
+	s := n.stream(r.PathValue("id"))
+	if s == nil {
+		return nil, errNoStream
+	}
+	return s.status(), nil
 }

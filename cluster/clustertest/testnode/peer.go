@@ -26,10 +26,6 @@ type node struct {
 	streams  map[string]*stream
 }
 
-func newNode(v cluster.View) *node {
-	return &node{view: v, streams: map[string]*stream{}}
-}
-
 // servePeers accepts two kinds of connections. The first line decides: "ask TEXT" gets one line as
 // its answer, and then the connection is closed; "stream ID" opens a connection that stays.
 func (n *node) servePeers() error {

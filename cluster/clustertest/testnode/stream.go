@@ -61,10 +61,6 @@ func (n *node) stream(id string) *stream {
 	return n.streams[id]
 }
 
-func (s *stream) push(count int) { s.orders <- count }
-
-func (s *stream) close() { s.conn.Close() }
-
 func (s *stream) status() status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
