@@ -58,13 +58,7 @@ func attach(input Input, output func(stdout, stderr io.Writer) error, onEvent fu
 	}
 	lines, split := io.Pipe()
 	var complaints Tail
-	go func() {
-		err := output(split, &complaints)
-		if err == nil {
-			err = io.EOF
-		}
-		split.CloseWithError(err)
-	}()
+	go func() { split.CloseWithError(output(split, &complaints)) }()
 	go func() {
 		err := a.read(lines)
 		if said := complaints.String(); said != "" {
@@ -127,11 +121,9 @@ func (a *Conn) AwaitReady(ctx context.Context) (port uint16, err error) {
 // not dead. But the agent cannot distinguish a process that is stopped for two seconds from a dead
 // one.
 func (a *Conn) beat() {
-	ticker := time.NewTicker(netagent.Beat)
-	defer ticker.Stop()
-	for {
+	for beats := time.Tick(netagent.Beat); ; {
 		select {
-		case <-ticker.C:
+		case <-beats:
 			if a.write(netagent.Request{Do: netagent.Alive}) != nil {
 				return // the reader also notices a broken connection
 			}

@@ -127,8 +127,8 @@ func (m *Mesh) Probe(ctx context.Context, links []cluster.Link, wait time.Durati
 	if p.missing == 0 {
 		return p.heard, nil
 	}
-	m.expect(nonce, p)
-	defer m.expect(nonce, nil)
+	m.probes.Store(nonce, p)
+	defer m.probes.Delete(nonce)
 	// The last round is sent when a fifth of the time is left, so that it can still arrive.
 	err := nodeset.Each(m.nodes, func(n *Node) error {
 		if sent[n] == nil {
@@ -140,11 +140,9 @@ func (m *Mesh) Probe(ctx context.Context, links []cluster.Link, wait time.Durati
 	if err != nil {
 		return nil, m.errorf("probe: %w", err)
 	}
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
 	select {
 	case <-p.all:
-	case <-timer.C:
+	case <-time.After(wait):
 	case <-ctx.Done():
 		return nil, m.errorf("probe: %w", ctx.Err())
 	}
@@ -153,31 +151,20 @@ func (m *Mesh) Probe(ctx context.Context, links []cluster.Link, wait time.Durati
 	return p.heard, nil
 }
 
-// expect delivers arrivals with this nonce to p. With nil, they are ignored from now on.
-func (m *Mesh) expect(nonce string, p *probe) {
-	m.probing.Lock()
-	defer m.probing.Unlock()
-	if p == nil {
-		delete(m.probes, nonce)
-		return
-	}
-	m.probes[nonce] = p
-}
-
 func (m *Mesh) arrived(nonce string, link cluster.Link) {
-	m.probing.Lock()
-	p := m.probes[nonce]
-	m.probing.Unlock()
-	if p == nil {
+	found, ok := m.probes.Load(nonce)
+	if !ok {
 		return
 	}
+	p := found.(*probe)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if heard, asked := p.heard[link]; heard || !asked {
 		return
 	}
 	p.heard[link] = true
-	if p.missing--; p.missing == 0 {
+	p.missing--
+	if p.missing == 0 {
 		close(p.all)
 	}
 }

@@ -9,56 +9,36 @@ import (
 
 // CopyDisk implements cluster.FaultyDisks.
 func (m *Mesh) CopyDisk(ctx context.Context, name string) error {
-	return m.at(name, func(n *Node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.CopyDisk})
-		return err
-	})
+	return m.order(ctx, name, netagent.Request{Do: netagent.CopyDisk})
 }
 
 // SetDiskFault implements cluster.FaultyDisks.
 func (m *Mesh) SetDiskFault(ctx context.Context, name string, f cluster.DiskFault) error {
-	return m.at(name, func(n *Node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.FailDisk, DiskFault: f})
-		return err
-	})
+	return m.order(ctx, name, netagent.Request{Do: netagent.FailDisk, DiskFault: f})
 }
 
 // TestDisk implements cluster.FaultyDisks.
 func (m *Mesh) TestDisk(ctx context.Context, name string) (seen cluster.DiskTest, err error) {
-	err = m.at(name, func(n *Node) error {
-		answer, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.TestDisk})
-		if err == nil {
-			seen = *answer.DiskTest
-		}
-		return err
-	})
+	answer, err := m.ask(ctx, name, netagent.Request{Do: netagent.TestDisk})
+	if err == nil {
+		seen = *answer.DiskTest
+	}
 	return seen, err
 }
 
 // TrapDiskCall implements cluster.DiskCalls.
 func (m *Mesh) TrapDiskCall(ctx context.Context, name string, t cluster.DiskTrap) error {
-	return m.at(name, func(n *Node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.TrapCall, DiskTrap: t})
-		return err
-	})
+	return m.order(ctx, name, netagent.Request{Do: netagent.TrapCall, DiskTrap: t})
 }
 
 // HeldDiskCall implements cluster.DiskCalls.
-func (m *Mesh) HeldDiskCall(ctx context.Context, name string) (call cluster.DiskCall, err error) {
-	err = m.at(name, func(n *Node) error {
-		answer, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.HeldCall})
-		call = answer.DiskCall
-		return err
-	})
-	return call, err
+func (m *Mesh) HeldDiskCall(ctx context.Context, name string) (cluster.DiskCall, error) {
+	answer, err := m.ask(ctx, name, netagent.Request{Do: netagent.HeldCall})
+	return answer.DiskCall, err
 }
 
 // CountDiskCalls implements cluster.DiskCalls.
-func (m *Mesh) CountDiskCalls(ctx context.Context, name string) (counts map[string]int, err error) {
-	err = m.at(name, func(n *Node) error {
-		answer, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.CountCalls})
-		counts = answer.DiskCalls
-		return err
-	})
-	return counts, err
+func (m *Mesh) CountDiskCalls(ctx context.Context, name string) (map[string]int, error) {
+	answer, err := m.ask(ctx, name, netagent.Request{Do: netagent.CountCalls})
+	return answer.DiskCalls, err
 }

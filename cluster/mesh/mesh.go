@@ -32,8 +32,7 @@ type Mesh struct {
 
 	impaired atomic.Pointer[map[cluster.Link]cluster.Impairment] // as last ordered
 
-	probing sync.Mutex
-	probes  map[string]*probe // by nonce
+	probes sync.Map // each *probe that is under way, by its nonce
 }
 
 // Node is what a Mesh knows about a node. A runtime sets the fields before the first fault.
@@ -50,7 +49,7 @@ func (n *Node) String() string { return n.Name }
 
 // New returns the mesh of a cluster whose agents do not run yet.
 func New(runtime string, spec cluster.Spec) *Mesh {
-	m := &Mesh{runtime: runtime, spec: spec, probes: make(map[string]*probe)}
+	m := &Mesh{runtime: runtime, spec: spec}
 	m.impaired.Store(new(map[cluster.Link]cluster.Impairment))
 	for _, name := range slices.Concat(spec.Nodes, spec.Services) {
 		m.nodes = append(m.nodes, &Node{Name: name})
@@ -61,6 +60,9 @@ func New(runtime string, spec cluster.Spec) *Mesh {
 // Members returns all nodes in the order of the Spec, and then its services.
 func (m *Mesh) Members() []*Node { return m.nodes }
 
+// LogFile implements cluster.Logs.
+func (m *Mesh) LogFile(node string) string { return m.spec.LogFile(node) }
+
 // Nodes implements cluster.Cluster.
 func (m *Mesh) Nodes() []string { return slices.Clone(m.spec.Nodes) }
 
@@ -70,25 +72,29 @@ func (m *Mesh) errorf(format string, args ...any) error {
 
 func (m *Mesh) node(name string) (*Node, error) { return nodeset.Find(m.runtime, m.nodes, name) }
 
-// at calls do for the node of this name, and adds the name to its error.
-func (m *Mesh) at(name string, do func(*Node) error) error {
-	return nodeset.At(m.runtime, m.nodes, name, do)
+// ask sends a request to the agent of a node, and adds the node's name to an error.
+func (m *Mesh) ask(ctx context.Context, name string, req netagent.Request) (answer netagent.Message, err error) {
+	err = nodeset.At(m.runtime, m.nodes, name, func(n *Node) error {
+		answer, err = n.Agent.Ask(ctx, req)
+		return err
+	})
+	return answer, err
+}
+
+// order is ask for a request whose answer has no content.
+func (m *Mesh) order(ctx context.Context, name string, req netagent.Request) error {
+	_, err := m.ask(ctx, name, req)
+	return err
 }
 
 // PauseNode implements cluster.Cluster. It stops all processes of the node, including its children.
 func (m *Mesh) PauseNode(ctx context.Context, name string) error {
-	return m.at(name, func(n *Node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Stop})
-		return err
-	})
+	return m.order(ctx, name, netagent.Request{Do: netagent.Stop})
 }
 
 // ResumeNode implements cluster.Cluster.
 func (m *Mesh) ResumeNode(ctx context.Context, name string) error {
-	return m.at(name, func(n *Node) error {
-		_, err := n.Agent.Ask(ctx, netagent.Request{Do: netagent.Continue})
-		return err
-	})
+	return m.order(ctx, name, netagent.Request{Do: netagent.Continue})
 }
 
 // State returns the state of the node's processes.
