@@ -2,12 +2,14 @@ package netagent
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/netip"
+	"os"
 	"sync"
 	"time"
 
@@ -93,19 +95,19 @@ type agent struct {
 	stderr    io.Writer
 
 	ticks    <-chan time.Time
-	orphaned <-chan struct{} // a child has exited
+	orphaned chan os.Signal // a child has exited
 
 	blocked   []netip.Addr
 	impaired  int // number of addresses
 	stopped   bool
-	holdPoll  *time.Ticker // nil: what starts in the node may run
+	holdPoll  <-chan time.Time // nil: what starts in the node may run
 	diskFault bool
 	diskTrap  bool
-	clockPoll *time.Ticker // nil: the clocks are right
-	silent    int          // ticks since the last line
-	eof       bool         // the input is closed: schism never comes back
-	healed    bool         // the faults were already undone during this silence
-	failed    bool         // undoing the faults failed, and this was reported
+	clockPoll <-chan time.Time // nil: the clocks are right
+	silent    int              // ticks since the last line
+	eof       bool             // the input is closed: schism never comes back
+	healed    bool             // the faults were already undone during this silence
+	failed    bool             // undoing the faults failed, and this was reported
 }
 
 // loop serves requests until ctx ends. A single goroutine does everything. So reap cannot take the
@@ -135,9 +137,9 @@ func (a *agent) loop(ctx context.Context, stdin io.Reader) error {
 			a.renew()
 		case got := <-a.prober.arrivals():
 			a.say(Message{Event: Arrived, Nonce: got.Nonce, From: got.From})
-		case <-a.clockDue():
+		case <-a.clockPoll:
 			a.keepClocks()
-		case <-a.holdDue():
+		case <-a.holdPoll:
 			a.hold()
 		case <-a.orphaned:
 			a.processes.reap()
@@ -154,7 +156,7 @@ func readLines(ctx context.Context, stdin io.Reader, lines chan<- []byte) {
 	in := bufio.NewScanner(stdin)
 	for in.Scan() {
 		select {
-		case lines <- append([]byte(nil), in.Bytes()...):
+		case lines <- bytes.Clone(in.Bytes()):
 		case <-ctx.Done():
 			return
 		}
@@ -322,7 +324,7 @@ func (a *agent) undo() error {
 }
 
 func (a *agent) resume() error {
-	a.letStart()
+	a.holdPoll = nil
 	err := a.processes.resume()
 	a.stopped = a.stopped && err != nil
 	return err

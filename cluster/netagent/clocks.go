@@ -11,22 +11,13 @@ import (
 func (a *agent) setClocks(s cluster.ClockShift) error {
 	wrong := s != cluster.ClockShift{}
 	if wrong && a.clockPoll == nil {
-		a.clockPoll = time.NewTicker(wallclock.Poll)
+		a.clockPoll = time.Tick(wallclock.Poll)
 	}
 	err := a.clocks.Set(s)
-	if !wrong && a.clockPoll != nil && err == nil {
-		a.clockPoll.Stop()
+	if !wrong && err == nil {
 		a.clockPoll = nil
 	}
 	return err
-}
-
-// clockDue returns a channel that says when to call keepClocks.
-func (a *agent) clockDue() <-chan time.Time {
-	if a.clockPoll == nil {
-		return nil
-	}
-	return a.clockPoll.C
 }
 
 // keepClocks also changes the clocks of processes that start later.

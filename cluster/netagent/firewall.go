@@ -185,10 +185,7 @@ func (f *iptables) dropped() (map[netip.Addr]uint64, error) {
 	if err != nil {
 		return nil, err
 	}
-	sum := make(map[netip.Addr]uint64, len(f.past))
-	for source, packets := range f.past {
-		sum[source] = packets
-	}
+	sum := maps.Clone(f.past)
 	for _, match := range countedRule().FindAllStringSubmatch(saved, -1) {
 		packets, err := strconv.ParseUint(match[1], 10, 64)
 		if err != nil {

@@ -88,17 +88,11 @@ func Guard(ctx context.Context, records string, log io.Writer) error {
 	if err := os.MkdirAll(records, 0o700); err != nil { // agents wait for this
 		return err
 	}
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			undo(Lease)
-		case <-ctx.Done():
-			undo(0)
-			return nil
-		}
+	for wait.For(ctx, tick) {
+		undo(Lease)
 	}
+	undo(0)
+	return nil
 }
 
 // guardTime is how long a guard may start later than an agent. The controller waits longer.

@@ -34,7 +34,7 @@ func (a *agent) kill(hold bool) error {
 	}
 	if hold && a.holdPoll == nil {
 		a.stopped = true
-		a.holdPoll = time.NewTicker(holdEvery)
+		a.holdPoll = time.Tick(holdEvery)
 	}
 	return a.pod.kill()
 }
@@ -63,23 +63,9 @@ func (a *agent) sign(nodes []netip.Addr) error {
 	return a.pod.sign(nodes)
 }
 
-func (a *agent) holdDue() <-chan time.Time {
-	if a.holdPoll == nil {
-		return nil
-	}
-	return a.holdPoll.C
-}
-
 func (a *agent) hold() {
 	if err := a.pod.stopNew(); err != nil {
 		a.say(Message{Event: DeadMan, Error: err.Error(), Undone: &Undone{Why: "a killed node started", Stopped: true}})
-		a.letStart()
-	}
-}
-
-func (a *agent) letStart() {
-	if a.holdPoll != nil {
-		a.holdPoll.Stop()
 		a.holdPoll = nil
 	}
 }

@@ -56,12 +56,17 @@ func listenProbes() (*udpProber, error) {
 // the firewall, where a delay holds it. So one clock measures the delay. The sender's clock would
 // not do: on another machine, it has another zero and another rate.
 func stampArrivals(socket *net.UDPConn) error {
+	return control(socket, func(fd int) error { return unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_TIMESTAMP, 1) })
+}
+
+// control calls do with the file descriptor of a socket.
+func control(socket *net.UDPConn, do func(fd int) error) error {
 	raw, err := socket.SyscallConn()
 	if err != nil {
 		return err
 	}
 	var failed error
-	err = raw.Control(func(fd uintptr) { failed = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_TIMESTAMP, 1) })
+	err = raw.Control(func(fd uintptr) { failed = do(int(fd)) })
 	return errors.Join(err, failed)
 }
 
@@ -113,7 +118,8 @@ func (p *udpProber) count(a arrival, took time.Duration) {
 	defer p.mu.Unlock()
 	if p.tallies[a.Nonce] == nil {
 		p.tallies[a.Nonce] = make(map[string]cluster.Arrivals)
-		if p.order = append(p.order, a.Nonce); len(p.order) > maxTallies {
+		p.order = append(p.order, a.Nonce)
+		if len(p.order) > maxTallies {
 			delete(p.tallies, p.order[0])
 			p.order = p.order[1:]
 		}

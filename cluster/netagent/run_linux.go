@@ -58,9 +58,13 @@ func (a *agent) serve(ctx context.Context, stdin io.Reader, stdout, stderr io.Wr
 		a.ticks = time.Tick(tick)
 	}
 	a.prober, a.out, a.stderr = prober, json.NewEncoder(stdout), stderr
-	orphaned, stop := childEnds()
-	defer stop()
-	a.orphaned = orphaned
+	// Orphans become children of the first process of a namespace, and stay zombies until it reads
+	// their status.
+	if os.Getpid() == 1 {
+		a.orphaned = make(chan os.Signal, 1)
+		signal.Notify(a.orphaned, syscall.SIGCHLD)
+		defer signal.Stop(a.orphaned)
+	}
 	return a.loop(ctx, stdin)
 }
 
@@ -106,13 +110,7 @@ const probeBuffer = 4 << 20
 // growBuffer sets a buffer size beyond the machine's normal limit. NET_ADMIN allows this to the
 // agent, unless the engine runs in a user namespace. Then the limit applies.
 func growBuffer(socket *net.UDPConn) error {
-	raw, err := socket.SyscallConn()
-	if err != nil {
-		return err
-	}
-	var failed error
-	err = raw.Control(func(fd uintptr) { failed = setBuffer(int(fd), probeBuffer) })
-	if err = errors.Join(err, failed); err != nil {
+	if err := control(socket, func(fd int) error { return setBuffer(fd, probeBuffer) }); err != nil {
 		return fmt.Errorf("cannot widen the buffer for probes: %w", err)
 	}
 	return nil
@@ -124,22 +122,4 @@ func setBuffer(socket, size int) error {
 		err = syscall.SetsockoptInt(socket, syscall.SOL_SOCKET, syscall.SO_RCVBUF, size)
 	}
 	return err
-}
-
-// childEnds returns a channel that signals the exit of a child. It is only needed by the first
-// process of a namespace: orphans become its children, and stay zombies until it reads their
-// status.
-func childEnds() (<-chan struct{}, func()) {
-	if os.Getpid() != 1 {
-		return nil, func() {}
-	}
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGCHLD)
-	ended := make(chan struct{})
-	go func() {
-		for range signals {
-			ended <- struct{}{}
-		}
-	}()
-	return ended, func() { signal.Stop(signals) }
 }
