@@ -28,9 +28,6 @@ func containerOf(mountinfo string) string {
 
 // ContainerHere returns the id of the container of this process, of any engine, or "".
 func ContainerHere() string {
-	mountinfo, err := os.ReadFile("/proc/self/mountinfo")
-	if err != nil { // only Linux has the file, and containers
-		return ""
-	}
+	mountinfo, _ := os.ReadFile("/proc/self/mountinfo") // only Linux has the file, and containers
 	return containerOf(string(mountinfo))
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -28,10 +29,7 @@ var validVersion = lazy.Regexp(`^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
 
 // UnmarshalText reads a version, with or without the "v" before it.
 func (v *Version) UnmarshalText(text []byte) error {
-	number := text
-	if len(text) > 0 && text[0] == 'v' {
-		number = text[1:]
-	}
+	number := bytes.TrimPrefix(text, []byte("v"))
 	if !validVersion().Match(number) {
 		return fmt.Errorf("%q is no version such as 3.6.12", text)
 	}

@@ -16,6 +16,7 @@ import (
 	"schism/cluster"
 	"schism/internal/lazy"
 	"schism/internal/logline"
+	"schism/internal/wait"
 )
 
 // calls counts the calls of programs, and holds them at a trap.
@@ -134,13 +135,8 @@ func matches(pattern, file string) bool {
 // for the first signal of any kind. So killed looks at the thread itself.
 func (h *hold) killed(ctx context.Context) bool {
 	caller, _ := fuse.FromContext(ctx)
-	poll := time.NewTicker(2 * time.Millisecond)
-	defer poll.Stop()
 	for h.over.Err() == nil {
-		select {
-		case <-h.over.Done():
-		case <-poll.C:
-		}
+		wait.For(h.over, 2*time.Millisecond)
 		if caller != nil && dying(caller.Pid) {
 			return true
 		}

@@ -91,8 +91,9 @@ func (p *prober) load(ctx context.Context, address string, load cluster.Load) cl
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	message, counted := p.count(ctx, load)
-	defer p.discount(message)
+	message, counted := p.next.Add(1), &tally{load: load, life: ctx, all: make(chan struct{})}
+	p.loads.Store(message, counted)
+	defer p.loads.Delete(message)
 	if _, err := conn.Write(binary.BigEndian.AppendUint64(nil, message)); err != nil {
 		return cluster.Arrivals{}
 	}
@@ -154,26 +155,4 @@ func (t *tally) Write(b []byte) (int, error) {
 		}
 	}
 	return len(b), nil
-}
-
-func (p *prober) count(life context.Context, load cluster.Load) (message uint64, t *tally) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.next++
-	t = &tally{load: load, life: life, all: make(chan struct{})}
-	p.loads[p.next] = t
-	return p.next, t
-}
-
-func (p *prober) discount(message uint64) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.loads, message)
-}
-
-// tallyOf returns nil if the message does not belong to a load.
-func (p *prober) tallyOf(message uint64) *tally {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.loads[message]
 }

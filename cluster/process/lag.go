@@ -62,13 +62,11 @@ func newLine(over <-chan struct{}) *line {
 	go func() {
 		defer close(l.done)
 		for p := range l.parcels {
-			timer := time.NewTimer(time.Until(p.due))
 			select {
-			case <-timer.C:
+			case <-time.After(time.Until(p.due)):
 			case <-p.changed:
 			case <-over:
 			}
-			timer.Stop()
 			if !p.deliver(p.data) {
 				return
 			}

@@ -53,8 +53,8 @@ func (e *exitError) Error() string {
 
 // portTaken guesses from the node's log: there is no other sign.
 func portTaken(err error) bool {
-	var e *exitError
-	return errors.As(err, &e) && strings.Contains(strings.ToLower(e.log), "address already in use")
+	e, ok := errors.AsType[*exitError](err)
+	return ok && strings.Contains(strings.ToLower(e.log), "address already in use")
 }
 
 func (n *node) current() *proc {
@@ -73,10 +73,7 @@ func (n *node) start(ctx context.Context, ready func(context.Context, *proc) err
 	setup := n.runs.Load().Start(n.view, n.current() != nil)
 	for try := 1; ; try++ {
 		err := n.tryStart(ctx, setup, ready)
-		if !portTaken(err) || try == startTries {
-			return err
-		}
-		if !wait.For(ctx, 50*time.Millisecond) {
+		if !portTaken(err) || try == startTries || !wait.For(ctx, 50*time.Millisecond) {
 			return err
 		}
 	}
@@ -102,11 +99,12 @@ func (n *node) tryStart(ctx context.Context, setup cluster.Setup, ready func(con
 
 // fork starts the process.
 func (n *node) fork(setup cluster.Setup) (*proc, error) {
-	log, logged, err := openLog(n.log)
+	log, err := n.cluster.spec.OpenLog(n.name)
 	if err != nil {
 		return nil, err
 	}
 	defer log.Close() // the child has its own copy
+	logged := cluster.LogSize(log)
 	cmd := n.command(context.Background(), n.runs.Load().Binary, setup.Args)
 	cmd.Env = append(noproxy.Environ(n.view.Dial), setup.Env...)
 	cmd.Stdout, cmd.Stderr = log, log

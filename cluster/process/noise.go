@@ -2,6 +2,7 @@ package process
 
 import (
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 )
 
@@ -17,11 +18,9 @@ const packetSize = 1448
 // spoil changes one bit in the configured share of the packets.
 func (n *noise) spoil(b []byte) {
 	share := n.perMille.Load()
-	for share > 0 && len(b) > 0 {
-		packet := b[:min(packetSize, len(b))]
-		if rand.Int64N(1000) < share {
+	for packet := range slices.Chunk(b, packetSize) {
+		if share > 0 && rand.Int64N(1000) < share {
 			packet[rand.IntN(len(packet))] ^= 1 << rand.IntN(8)
 		}
-		b = b[len(packet):]
 	}
 }

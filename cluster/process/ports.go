@@ -73,12 +73,9 @@ func reservePorts(n int) (found, guards []*reservation, err error) {
 // firstEphemeral returns the first port that the system uses for outgoing connections.
 func firstEphemeral() int {
 	var first int
-	text, err := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range")
-	if err != nil {
-		return 32768 // not Linux: other systems begin there or above
-	}
+	text, _ := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range")
 	if _, err := fmt.Sscan(string(text), &first); err != nil {
-		return 32768
+		return 32768 // not Linux: other systems begin there or above
 	}
 	return first
 }

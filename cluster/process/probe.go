@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -23,10 +24,11 @@ type prober struct {
 	mu       sync.Mutex
 	settled  sync.Cond // signals that dialling became 0
 	dialling int
-	known    map[string]bool          // connections that no proxy has claimed yet
-	next     uint64                   // number of the last message
-	awaited  map[uint64]chan struct{} // closed when the message arrives
-	loads    map[uint64]*tally
+	known    map[string]bool // connections that no proxy has claimed yet
+
+	next    atomic.Uint64 // number of the last message
+	awaited sync.Map      // by message: a chan struct{} that is closed when it arrives
+	loads   sync.Map      // by message: the *tally of the load that it begins
 }
 
 func newProber() (*prober, error) {
@@ -34,7 +36,7 @@ func newProber() (*prober, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &prober{listener: l, known: map[string]bool{}, awaited: map[uint64]chan struct{}{}, loads: map[uint64]*tally{}}
+	p := &prober{listener: l, known: map[string]bool{}}
 	p.settled.L = &p.mu
 	p.serving.Go(p.receive)
 	return p, nil
@@ -64,21 +66,15 @@ func (p *prober) receive() {
 				return
 			}
 			message := binary.BigEndian.Uint64(b[:])
-			p.arrive(message)
-			if t := p.tallyOf(message); t != nil {
+			if arrived, ok := p.awaited.LoadAndDelete(message); ok {
+				close(arrived.(chan struct{}))
+			}
+			if found, ok := p.loads.Load(message); ok {
+				t := found.(*tally)
 				defer context.AfterFunc(t.life, func() { conn.Close() })()
 				_, _ = io.Copy(t, conn) // until the sender closes it
 			}
 		})
-	}
-}
-
-func (p *prober) arrive(message uint64) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if c := p.awaited[message]; c != nil {
-		close(c)
-		delete(p.awaited, message)
 	}
 }
 
@@ -91,8 +87,9 @@ func (p *prober) send(ctx context.Context, address string, wait time.Duration) b
 		return false
 	}
 	defer conn.Close()
-	message, arrived := p.expect()
-	defer p.forget(message)
+	message, arrived := p.next.Add(1), make(chan struct{})
+	p.awaited.Store(message, arrived)
+	defer p.awaited.Delete(message)
 	if _, err := conn.Write(binary.BigEndian.AppendUint64(nil, message)); err != nil {
 		return false
 	}
@@ -102,21 +99,6 @@ func (p *prober) send(ctx context.Context, address string, wait time.Duration) b
 	case <-ctx.Done():
 		return false
 	}
-}
-
-func (p *prober) expect() (message uint64, arrived <-chan struct{}) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.next++
-	c := make(chan struct{})
-	p.awaited[p.next] = c
-	return p.next, c
-}
-
-func (p *prober) forget(message uint64) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.awaited, message)
 }
 
 // dial connects to a proxy, and remembers the connection so that the proxy can claim it.
@@ -130,7 +112,8 @@ func (p *prober) dial(ctx context.Context, address string) (net.Conn, error) {
 	if err == nil {
 		p.known[conn.LocalAddr().String()+" "+conn.RemoteAddr().String()] = true
 	}
-	if p.dialling--; p.dialling == 0 {
+	p.dialling--
+	if p.dialling == 0 {
 		p.settled.Broadcast()
 	}
 	return conn, err

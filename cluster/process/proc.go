@@ -38,14 +38,7 @@ func stateOf(letter byte) cluster.State {
 
 func (p *proc) pid() int { return p.cmd.Process.Pid }
 
-func (p *proc) gone() bool {
-	select {
-	case <-p.exited:
-		return true
-	default:
-		return false
-	}
-}
+func (p *proc) gone() bool { return wait.Over(p.exited) }
 
 func (p *proc) state() (cluster.State, error) {
 	state, err := processState(p.pid())

@@ -33,16 +33,17 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"time"
 
 	"schism/cluster"
 	"schism/cluster/wallclock"
 	"schism/cluster/watchdog"
+	"schism/internal/child"
 )
 
 // Runtime implements cluster.Runtime and cluster.Cleaner. Its zero value is ready to use.
@@ -104,7 +105,7 @@ func (r Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster,
 		}
 		// Another program took a port between its reservation and the node's bind, so try other ports.
 		if !portTaken(err) || try == startTries {
-			if early := (*exitError)(nil); errors.As(err, &early) {
+			if early, ok := errors.AsType[*exitError](err); ok {
 				spec.Report(early.exit.Incident(early.node))
 			}
 			return nil, fmt.Errorf("start a cluster of processes: %w", err)
@@ -129,12 +130,7 @@ func (r Runtime) start(ctx context.Context, spec cluster.Spec) (*running, error)
 	return c, nil
 }
 
-func (r Runtime) temp() string {
-	if r.Temp != "" {
-		return r.Temp
-	}
-	return os.TempDir()
-}
+func (r Runtime) temp() string { return cmp.Or(r.Temp, os.TempDir()) }
 
 // prepare creates everything but the processes. If it fails, Close removes what it created.
 func (c *running) prepare(ctx context.Context, r Runtime) (err error) {
@@ -142,7 +138,7 @@ func (c *running) prepare(ctx context.Context, r Runtime) (err error) {
 		return err
 	}
 	if c.watchdog, err = watchdog.New(); err != nil {
-		if !orphansDie {
+		if !child.OrphansDie {
 			return err
 		}
 		c.spec.Log("%v: child processes of the nodes could outlive this process", err)
@@ -183,11 +179,7 @@ func (c *running) reserve() error {
 }
 
 func (c *running) addNode(name string) error {
-	n := &node{
-		name:    name,
-		cluster: c,
-		log:     filepath.Join(c.spec.Dir, "nodes", name, name+".log"),
-	}
+	n := &node{name: name, cluster: c, log: c.spec.LogFile(name)}
 	c.nodes[name] = n
 	for _, p := range c.spec.Program.Ports {
 		n.ports = append(n.ports, c.ports[name][p.Name])

@@ -156,10 +156,8 @@ func (p *proxy) dial(target string) (far *net.TCPConn, again bool, err error) {
 // how many bytes buf holds then, and whether the client is gone.
 func (p *proxy) hold(near *net.TCPConn, buf []byte, held int) (n int, gone bool) {
 	opening := p.forth.opening()
-	select {
-	case <-opening:
+	if wait.Over(opening) {
 		return held, false
-	default:
 	}
 	interrupt := make(chan struct{})
 	interrupted := make(chan struct{})

@@ -25,7 +25,7 @@ var errClosed = errors.New("the cluster is closed")
 type running struct {
 	spec     cluster.Spec
 	home     *home
-	forker   *forker
+	forker   forker
 	watchdog *watchdog.Watchdog
 	network  *network       // of proxies, or nil
 	spaces   *netns.Network // or nil
@@ -68,7 +68,7 @@ func (c *running) StartNode(ctx context.Context, node string) error {
 	defer hurry()
 	c.starts.Store(node, hurry)
 	err = n.start(ctx, func(_ context.Context, p *proc) error { return n.settled(waiting, p) })
-	if early := (*exitError)(nil); errors.As(err, &early) { // it is an exit like any later one
+	if early, ok := errors.AsType[*exitError](err); ok { // it is an exit like any later one
 		early.exit.AtStart = true
 		c.spec.Report(early.exit.Incident(node))
 	}

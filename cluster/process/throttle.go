@@ -35,10 +35,8 @@ func (t *throttle) take(done <-chan struct{}, n int) int {
 	if wait <= 0 {
 		return n
 	}
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(wait):
 	case <-changed:
 	case <-done:
 		return 0

@@ -76,13 +76,11 @@ func (n *node) setClock(s cluster.ClockShift) error {
 
 // keepClock also changes the clocks of processes that start later.
 func (n *node) keepClock(stop <-chan struct{}) {
-	poll := time.NewTicker(wallclock.Poll)
-	defer poll.Stop()
-	for {
+	for poll := time.Tick(wallclock.Poll); ; {
 		select {
 		case <-stop:
 			return
-		case <-poll.C:
+		case <-poll:
 		}
 		n.clock.mu.Lock()
 		_ = n.clock.clocks.Keep() // the next one tries again, and ReadWallClock shows what is missing

@@ -46,10 +46,8 @@ func (t *target) tryStopped(deadline time.Time, do func() error) (done bool, err
 	if err != nil {
 		return false, err
 	}
-	for _, thread := range threads {
-		if t.inTheWay(thread) {
-			return false, nil
-		}
+	if slices.ContainsFunc(threads, t.inTheWay) {
+		return false, nil
 	}
 	return true, do()
 }
@@ -69,7 +67,8 @@ func (t *target) awaitStop(deadline time.Time) ([]thread, error) {
 		if stopped && slices.Equal(before, now) {
 			return now, nil
 		}
-		if before = now; !stopped {
+		before = now
+		if !stopped {
 			time.Sleep(50 * time.Microsecond)
 		}
 	}
