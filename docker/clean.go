@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -111,11 +112,11 @@ func (r *Runtime) deadRuns(
 	}
 	names := slices.Sorted(maps.Keys(runs))
 	alive := make([]string, len(names))
-	tasks := make([]func() error, len(names))
+	var asking sync.WaitGroup
 	for i, run := range names {
-		tasks[i] = func() error { alive[i] = r.whyAlive(ctx, runs[run], patience); return nil }
+		asking.Go(func() { alive[i] = r.whyAlive(ctx, runs[run], patience) })
 	}
-	_ = mesh.Together(tasks...) // none fails
+	asking.Wait()
 	dead := make(map[string]bool)
 	for i, run := range names {
 		dead[run] = alive[i] == ""

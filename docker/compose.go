@@ -79,8 +79,10 @@ func (c *Cluster) composeUp(ctx context.Context) error {
 	if err := c.createServices(ctx); err != nil {
 		return err
 	}
-	if err := c.copyFiles(ctx); err != nil {
-		return err
+	for _, s := range c.spec.Program.Compose.Services {
+		if err := c.copyFilesTo(ctx, s); err != nil {
+			return err
+		}
 	}
 	if err := c.startServices(ctx); err != nil {
 		return err
@@ -243,10 +245,15 @@ func (r *Runtime) copyLog(ctx context.Context, id string, tty bool, to io.Writer
 		return err
 	}
 	defer logs.Close()
+	return copyOutput(to, logs, tty)
+}
+
+// copyOutput copies what a container prints. Without a terminal, the engine sends it in frames.
+func copyOutput(to io.Writer, from io.Reader, tty bool) (err error) {
 	if tty {
-		_, err = io.Copy(to, logs)
+		_, err = io.Copy(to, from)
 	} else {
-		_, err = stdcopy.StdCopy(to, to, logs)
+		_, err = stdcopy.StdCopy(to, to, from)
 	}
 	return err
 }

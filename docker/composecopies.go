@@ -18,17 +18,8 @@ func (c *Cluster) copied(v types.ServiceVolumeConfig) bool {
 	return v.Type == types.VolumeTypeBind && slices.Contains(c.spec.Program.Copies, v.Source)
 }
 
-// copyFiles writes the files of which the run has its own copies into the containers. They are not
-// running yet.
-func (c *Cluster) copyFiles(ctx context.Context) error {
-	for _, s := range c.spec.Program.Compose.Services {
-		if err := c.copyFilesTo(ctx, s); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
+// copyFilesTo writes the files of which the run has its own copies into the container of a service.
+// It is not running yet.
 func (c *Cluster) copyFilesTo(ctx context.Context, s types.ServiceConfig) error {
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)

@@ -29,10 +29,7 @@ type choice struct {
 // chosenEngine follows the rules of the command docker: DOCKER_HOST, then DOCKER_CONTEXT, then
 // `docker context use`. If none of them names an engine, it looks at the usual sockets.
 func chosenEngine() (choice, error) {
-	folder := os.Getenv("DOCKER_CONFIG")
-	if folder == "" {
-		folder = filepath.Join(homedir.Get(), ".docker")
-	}
+	folder := cmp.Or(os.Getenv("DOCKER_CONFIG"), filepath.Join(homedir.Get(), ".docker"))
 	name := os.Getenv("DOCKER_CONTEXT")
 	if name == "" {
 		var config struct {

@@ -198,7 +198,11 @@ func (r *Runtime) imageOf(ctx context.Context, p cluster.Program, log func(strin
 		}
 		return r.nodeImage(ctx, p.Binary, log, tools...)
 	case p.Build != nil:
-		return r.builtImage(ctx, p.Build, log)
+		files, err := folder(p.Build)
+		if err != nil {
+			return "", fmt.Errorf("cannot read the folder of the Dockerfile: %w", err)
+		}
+		return r.ensureImage(ctx, systemImages, files, log)
 	case p.Module != cluster.Module{}:
 		return r.moduleImage(ctx, p.Image, p.Module, log)
 	}
@@ -231,15 +235,6 @@ func (c *Cluster) chooseImages(ctx context.Context) (err error) {
 }
 
 const systemImages = "schism/system" // those built from a Dockerfile
-
-// builtImage is built from a folder with a Dockerfile.
-func (r *Runtime) builtImage(ctx context.Context, from fs.FS, log func(string, ...any)) (string, error) {
-	files, err := folder(from)
-	if err != nil {
-		return "", fmt.Errorf("cannot read the folder of the Dockerfile: %w", err)
-	}
-	return r.ensureImage(ctx, systemImages, files, log)
-}
 
 // ExposedPorts returns the TCP ports that an image declares, in ascending order. There are none if
 // the engine does not have the image, or if there is no engine.

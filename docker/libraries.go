@@ -1,7 +1,6 @@
 package docker
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"debug/elf"
@@ -38,9 +37,9 @@ func sharedLibraries(ctx context.Context, program string, extensions ...string) 
 		if err != nil {
 			return nil, fmt.Errorf("its libraries are unknown: %s --list %s: %w", loader, object, err)
 		}
-		for lines := bufio.NewScanner(bytes.NewReader(listing)); lines.Scan(); {
+		for line := range strings.SplitSeq(string(listing), "\n") {
 			// "libmnl.so.0 => /lib/x86_64-linux-gnu/libmnl.so.0 (0x00007f…)"
-			_, target, _ := strings.Cut(lines.Text(), "=> ")
+			_, target, _ := strings.Cut(line, "=> ")
 			library, _, _ := strings.Cut(target, " (")
 			if filepath.IsAbs(library) {
 				libraries = append(libraries, file{path: filepath.Clean(library), from: library})

@@ -15,10 +15,10 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/docker/docker/api/types"
 	"github.com/docker/docker/api/types/container"
-	"github.com/docker/docker/pkg/stdcopy"
 
 	"schism/cluster"
 	"schism/cluster/mesh"
+	"schism/internal/wait"
 )
 
 // logTime limits the wait for the rest of a node's output after the node has exited.
@@ -60,17 +60,7 @@ type life struct {
 	copied  chan error // the end of the output
 }
 
-func (l *life) over() bool {
-	if l == nil {
-		return true
-	}
-	select {
-	case <-l.done:
-		return true
-	default:
-		return false
-	}
-}
+func (l *life) over() bool { return l == nil || wait.Over(l.done) }
 
 // start starts the container. It does not give up a start when ctx ends: the engine would still
 // complete the start, but nothing would know of it.
@@ -114,12 +104,7 @@ func (n *node) attach(ctx context.Context) (*life, error) {
 	}
 	next := &life{done: make(chan struct{}), logged: cluster.LogSize(n.log), output: output, copied: make(chan error, 1)}
 	go func() {
-		var err error
-		if n.tty {
-			_, err = io.Copy(n.log, output.Reader)
-		} else {
-			_, err = stdcopy.StdCopy(n.log, n.log, output.Reader)
-		}
+		err := copyOutput(n.log, output.Reader, n.tty)
 		output.Close()
 		next.copied <- err
 	}()

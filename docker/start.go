@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"strings"
 	"time"
 
@@ -383,7 +384,6 @@ func (c *Cluster) view(n *node) cluster.View {
 		Nodes:  c.Nodes(),
 		Spares: c.spec.Spares,
 		Data:   c.data,
-		Listen: make(map[string]string),
 		Dial:   make(map[string]map[string]string),
 	}
 	for _, peer := range c.nodes {
@@ -392,8 +392,6 @@ func (c *Cluster) view(n *node) cluster.View {
 			v.Dial[peer.name][port.Name] = peer.address(i)
 		}
 	}
-	for i, port := range c.spec.Program.Ports {
-		v.Listen[port.Name] = n.address(i)
-	}
+	v.Listen = maps.Clone(v.Dial[n.name])
 	return v
 }
