@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/coder/websocket"
+
+	"schism/internal/wait"
 )
 
 // The channels of a command's connection: the first byte of each message.
@@ -60,15 +63,8 @@ func (a *API) exec(ctx context.Context, namespace, pod, container string, comman
 
 // keepOpen keeps something between us and the API server from closing a connection that seems idle.
 func (s *stream) keepOpen() {
-	ticker := time.NewTicker(20 * time.Second)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-			if s.conn.Ping(s.life) != nil {
-				return
-			}
-		case <-s.life.Done():
+	for wait.For(s.life, 20*time.Second) {
+		if s.conn.Ping(s.life) != nil {
 			return
 		}
 	}
@@ -79,8 +75,7 @@ const largestMessage = 32 << 10
 
 func (s *stream) Write(p []byte) (n int, err error) {
 	message := make([]byte, 0, min(len(p), largestMessage)+1)
-	for n < len(p) {
-		part := p[n:min(len(p), n+largestMessage)]
+	for part := range slices.Chunk(p, largestMessage) {
 		message = append(append(message[:0], toStdin), part...)
 		if err := s.write(message); err != nil {
 			return n, err

@@ -15,6 +15,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/mesh"
+	"schism/internal/wait"
 )
 
 // node is one node: its pod, its agent, its program and its log.
@@ -143,10 +144,8 @@ func (n *node) kill(ctx context.Context) error {
 func (n *node) awaitReady(ctx context.Context) error {
 	began := cluster.LogSize(n.log)
 	err := n.cluster.spec.Program.AwaitReady(ctx, n.cluster, n.Name, n.program.ended())
-	select {
-	case <-n.program.ended():
+	if wait.Over(n.program.ended()) {
 		err = errors.New("it exited during startup")
-	default:
 	}
 	if err != nil {
 		return fmt.Errorf("%w; the last lines of its log:%s", err,

@@ -3,6 +3,7 @@ package kubernetes
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"runtime"
 	"slices"
 	"strings"
@@ -183,16 +184,12 @@ const waitFor = `until [ -x ` + folder + `/schism ]; do sleep 0.1; done; exec "$
 func newPod(name, run, role, image string, container, spec object) object {
 	all := object{"name": role, "image": image, "imagePullPolicy": "IfNotPresent",
 		"volumeMounts": mounts(dataFolder)}
-	for key, value := range container {
-		all[key] = value
-	}
+	maps.Copy(all, container)
 	whole := object{"containers": []object{all}, "terminationGracePeriodSeconds": 1, "enableServiceLinks": false,
 		"securityContext":              object{"runAsUser": 0}, // the image of a database may have another user
 		"automountServiceAccountToken": false, "volumes": []object{{"name": "schism", "emptyDir": object{}},
 			{"name": "data", "emptyDir": object{}}}}
-	for key, value := range spec {
-		whole[key] = value
-	}
+	maps.Copy(whole, spec)
 	return object{"apiVersion": "v1", "kind": "Pod",
 		"metadata": object{"name": name, "labels": object{LabelRun: run, labelRole: role}}, "spec": whole}
 }

@@ -15,6 +15,7 @@ import (
 	"schism/cluster"
 	"schism/cluster/netagent"
 	"schism/internal/secrets"
+	"schism/internal/wait"
 )
 
 // ownProgram is a program that schism starts in a pod of its own. It runs beside the first process
@@ -33,17 +34,7 @@ type life struct {
 	logged  int64         // where its output begins in the node's log
 }
 
-func (l *life) over() bool {
-	if l == nil {
-		return true
-	}
-	select {
-	case <-l.done:
-		return true
-	default:
-		return false
-	}
-}
+func (l *life) over() bool { return l == nil || wait.Over(l.done) }
 
 func (p *ownProgram) ended() <-chan struct{} { return p.current.done }
 

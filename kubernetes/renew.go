@@ -7,7 +7,6 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/netagent"
-	"schism/internal/nodeset"
 )
 
 // ErrForeignPods is why pods that schism did not start have no upgrades and no changes of members.
@@ -24,7 +23,7 @@ func CheckUpgrade(from, to cluster.Program) error {
 
 // Renew implements cluster.Renewer.
 func (c *Cluster) Renew(ctx context.Context, name string, r cluster.Renewal) error {
-	return nodeset.At("kubernetes", c.nodes, name, func(n *node) error {
+	return c.at(name, func(n *node) error {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		switch p, own := n.program.(*ownProgram); {
