@@ -8,6 +8,7 @@ import (
 	"schism/cluster"
 	"schism/internal/pending"
 	"schism/internal/reasons"
+	"schism/internal/wait"
 )
 
 const (
@@ -40,9 +41,7 @@ func SetUp(
 			}
 		}
 		pending.Seen(ctx, count.ByNode())
-		select {
-		case <-time.After(setupPause):
-		case <-ctx.Done():
+		if !wait.For(ctx, setupPause) {
 			return fmt.Errorf("no node accepted the set-up within %v: %s", setupTime, count.ByNode())
 		}
 	}

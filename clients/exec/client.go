@@ -29,16 +29,12 @@ type client struct {
 }
 
 // refusal is a definite fail of a request that is no operation. The program lives on.
-type refusal string
-
-func (r refusal) Error() string { return string(r) }
+type refusal struct{ error }
 
 // protocolError is an answer that no program may give.
-type protocolError string
+type protocolError struct{ error }
 
-func (e protocolError) Error() string { return string(e) }
-
-func broke(format string, args ...any) error { return protocolError(fmt.Sprintf(format, args...)) }
+func broke(format string, args ...any) error { return protocolError{fmt.Errorf(format, args...)} }
 
 // Open starts the program and connects it, if it is not connected yet.
 func (c *client) Open(ctx context.Context) { c.failed = c.connect(ctx) }
@@ -104,7 +100,7 @@ func (c *client) command(ctx context.Context, f string) error {
 	case err != nil:
 		return c.dismiss(err)
 	case r.Type == history.Fail:
-		return refusal(r.reason())
+		return refusal{errors.New(r.reason())}
 	case r.Type == history.Info:
 		return c.dismiss(errors.New(r.reason()))
 	}
@@ -153,7 +149,7 @@ func (c *client) ask(ctx context.Context, r request) (reply, error) {
 func (c *client) dismiss(err error) error {
 	c.program.end()
 	c.program, c.open = nil, false
-	if wrong := protocolError(""); errors.As(err, &wrong) {
+	if errors.As(err, new(protocolError)) {
 		err = fmt.Errorf("the client program broke the protocol: %w", err)
 		c.session.run.Report(cluster.Incident{Kind: BrokeProtocol, What: err.Error()})
 	}

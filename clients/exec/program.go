@@ -11,6 +11,9 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"schism/internal/child"
+	"schism/internal/wait"
 )
 
 const (
@@ -36,36 +39,29 @@ type program struct {
 
 // start starts a program in a process group of its own: an interrupt typed at the terminal must not
 // reach it, and a kill must reach what it started.
-func start(command Command, dir string, env []string, log *nodeLog) (*program, error) {
+func start(command Command, dir string, env []string, log *nodeLog) (_ *program, err error) {
 	p := &program{gone: make(chan struct{}), cmd: exec.Command(command[0], command[1:]...)}
-	p.cmd.Dir, p.cmd.Env, p.cmd.SysProcAttr = dir, env, ownGroup()
-	var theirs []*os.File
+	p.cmd.Dir, p.cmd.Env, p.cmd.SysProcAttr = dir, env, child.InGroup(0)
+	childIn, stdin, errIn := os.Pipe()
+	stdout, childOut, errOut := os.Pipe()
+	stderr, childErr, errErr := os.Pipe()
 	defer func() {
-		for _, f := range theirs {
-			f.Close()
+		unneeded := []*os.File{childIn, childOut, childErr}
+		if err != nil {
+			unneeded = append(unneeded, stdin, stdout, stderr)
+		}
+		for _, f := range unneeded {
+			f.Close() // a pipe that failed is nil, which Close accepts
 		}
 	}()
-	var mine []*os.File
-	pipe := func() (r, w *os.File, err error) {
-		if r, w, err = os.Pipe(); err == nil {
-			mine = append(mine, r, w)
-		}
-		return r, w, err
-	}
-	childIn, stdin, err := pipe()
-	stdout, childOut, errOut := pipe()
-	stderr, childErr, errErr := pipe()
-	if err := errors.Join(err, errOut, errErr); err != nil {
-		theirs = mine
+	if err := errors.Join(errIn, errOut, errErr); err != nil {
 		return nil, err
 	}
-	theirs = []*os.File{childIn, childOut, childErr}
 	p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr = childIn, childOut, childErr
 	p.stdin, p.stdout, p.lines = stdin, stdout, bufio.NewReaderSize(stdout, 64<<10)
 	started := make(chan error)
 	go p.live(started)
 	if err := <-started; err != nil {
-		theirs = mine
 		return nil, err
 	}
 	p.stderr = log.follow(stderr, p.cmd.Process.Pid)
@@ -154,14 +150,7 @@ func (p *program) hear() {
 	}
 }
 
-func (p *program) ended() bool {
-	select {
-	case <-p.gone:
-		return true
-	default:
-		return false
-	}
-}
+func (p *program) ended() bool { return wait.Over(p.gone) }
 
 // death says how the program ended, after it has closed its output.
 func (p *program) death() error {

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -89,9 +91,8 @@ func (s *session) await(p *program) {
 // Setup sends setup to one client. If its node definitely refuses, the next node is asked.
 func (s *session) Setup(ctx context.Context, nodes []cluster.Node) error {
 	return clients.SetUp(ctx, nodes, func(ctx context.Context, n cluster.Node) (again bool, err error) {
-		var refused refusal
 		err = s.setup(ctx, n)
-		return errors.As(err, &refused), err
+		return errors.As(err, new(refusal)), err
 	})
 }
 
@@ -111,10 +112,7 @@ func (s *session) setup(ctx context.Context, node cluster.Node) error {
 func (s *session) Close() {
 	s.mu.Lock()
 	s.closed = true
-	var all []*program
-	for p := range s.running {
-		all = append(all, p)
-	}
+	all := slices.Collect(maps.Keys(s.running))
 	s.mu.Unlock()
 	for _, p := range all {
 		p.end()

@@ -42,8 +42,8 @@ var words = strings.NewReplacer(
 func (dialect) Translate(statement string) string { return words.Replace(statement) }
 
 func (dialect) Refusal(err error) (state, text string, ok bool) {
-	var refused *mysql.MySQLError
-	if !errors.As(err, &refused) {
+	refused, ok := errors.AsType[*mysql.MySQLError](err)
+	if !ok {
 		return "", "", false
 	}
 	return string(refused.SQLState[:]), refused.Error(), true

@@ -149,8 +149,7 @@ func (c *client) Do(ctx context.Context, op workload.Op) workload.Answer {
 // listens for it, or another message came first. After any other error it may be stored, even if
 // the answer is an error of the stream: the leader can fail to store what the others have.
 func notStored(err error) bool {
-	var refused *jetstream.APIError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*jetstream.APIError](err); ok {
 		return refused.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence ||
 			refused.ErrorCode == jetstream.JSErrCodeStreamWrongLastSequenceConstant
 	}

@@ -71,8 +71,8 @@ func parseDefaults() *pgx.ConnConfig {
 func (dialect) Translate(statement string) string { return statement }
 
 func (dialect) Refusal(err error) (state, text string, ok bool) {
-	var refused *pgconn.PgError
-	if !errors.As(err, &refused) {
+	refused, ok := errors.AsType[*pgconn.PgError](err)
+	if !ok {
 		return "", "", false
 	}
 	return refused.Code, refused.Error(), true

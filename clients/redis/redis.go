@@ -79,9 +79,7 @@ func (d *Driver) Start(clients.Run) (clients.Session, error) {
 
 // Dial makes a client of one server.
 func (d *Driver) Dial(n cluster.Node) workload.Client {
-	return &client{
-		driver: d, address: n.Address(cluster.ClientPort), replicasRead: d.Reads == "any", role: []any{"ROLE"},
-	}
+	return &client{driver: d, address: n.Address(cluster.ClientPort), role: []any{"ROLE"}}
 }
 
 // connect opens a connection, and authenticates the client.
@@ -100,10 +98,9 @@ func (d *Driver) connect(ctx context.Context, address string) (redis.Conn, error
 }
 
 type client struct {
-	driver       *Driver
-	address      string
-	conn         redis.Conn // nil before the first operation, and after one that broke it
-	replicasRead bool
+	driver  *Driver
+	address string
+	conn    redis.Conn // nil before the first operation, and after one that broke it
 	// role asks a server whether it is the master: ROLE, or HELLO if the user has no right to ROLE.
 	// Redis 5 has no HELLO, and RedisRaft has none in a transaction.
 	role []any
@@ -169,7 +166,7 @@ func refused(answer redis.Error) bool {
 
 // ask sends a command. Redis itself refuses those that write at a replica.
 func (c *client) ask(ctx context.Context, op workload.Op, command []any) (any, error) {
-	if op.F == history.Read && c.replicasRead || !shows(op) {
+	if op.F == history.Read && c.driver.Reads == "any" || !shows(op) {
 		return redis.DoContext(c.conn, ctx, command[0].(string), command[1:]...)
 	}
 	return c.askMaster(ctx, command)

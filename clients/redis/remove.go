@@ -37,10 +37,7 @@ func (d *Driver) Remove(ctx context.Context, nodes []cluster.Node) error {
 
 // denied reports whether the user has a wrong password, or lacks a right.
 func denied(err error) bool {
-	var answer redis.Error
-	if !errors.As(err, &answer) {
-		return false
-	}
+	answer, _ := errors.AsType[redis.Error](err)
 	code, _, _ := strings.Cut(string(answer), " ")
 	return code == "NOAUTH" || code == "WRONGPASS" || code == "NOPERM"
 }
