@@ -68,7 +68,7 @@ func (p *Project) allShared(project *types.Project) (all []shared) {
 
 // refuse reports all in one error, with a list to paste. What differs only in names shares a line.
 func (p *Project) refuse(all []shared, d *strictyaml.Document) {
-	numbers := fileLines(p.File)
+	services := servicesIn(p.File)
 	type reason struct{ does, harm, cure string }
 	type list struct{ services, what, lines []string }
 	var reasons []reason
@@ -86,7 +86,7 @@ func (p *Project) refuse(all []shared, d *strictyaml.Document) {
 		}
 		add(&lists[r].services, s.service)
 		add(&lists[r].what, s.what)
-		add(&lists[r].lines, numbers.find(s.service, s.where))
+		add(&lists[r].lines, lineOf(yamlnode.Field(services, s.service), s.where))
 		add(&allow, s.name)
 	}
 	paste := "if a run may do this, write allow: " + Inline(allow) + " under cluster"
@@ -184,38 +184,29 @@ func (p *Project) shown(path string) string {
 	return path
 }
 
-// lines are those of the settings in a compose file.
-type lines struct{ services *yaml.Node }
-
-func fileLines(path string) lines {
+// servicesIn returns the services of a compose file with their lines, or nil.
+func servicesIn(path string) *yaml.Node {
 	data, err := os.ReadFile(path)
 	var root yaml.Node
 	if err != nil || yaml.Unmarshal(data, &root) != nil || len(root.Content) == 0 {
-		return lines{}
+		return nil
 	}
-	return lines{yamlnode.Field(root.Content[0], "services")}
+	return yamlnode.Field(root.Content[0], "services")
 }
 
-// find returns "12" if the text stands on line 12, below the service. It returns "" for what comes
-// from elsewhere, such as another file.
-func (l lines) find(service, text string) string {
-	var search func(*yaml.Node) int
-	search = func(n *yaml.Node) int {
-		if n == nil {
-			return 0
-		}
-		if n.Kind == yaml.ScalarNode && strings.Contains(n.Value, text) {
-			return n.Line
-		}
-		for _, inner := range n.Content {
-			if line := search(inner); line > 0 {
-				return line
-			}
-		}
-		return 0
+// lineOf returns "12" if the text stands on line 12, below n. It returns "" for what comes from
+// elsewhere, such as another file.
+func lineOf(n *yaml.Node, text string) string {
+	if n == nil {
+		return ""
 	}
-	if line := search(yamlnode.Field(l.services, service)); line > 0 {
-		return strconv.Itoa(line)
+	if n.Kind == yaml.ScalarNode && strings.Contains(n.Value, text) {
+		return strconv.Itoa(n.Line)
+	}
+	for _, inner := range n.Content {
+		if line := lineOf(inner, text); line != "" {
+			return line
+		}
 	}
 	return ""
 }

@@ -5,12 +5,12 @@ package mariadb
 import (
 	"embed"
 	"io/fs"
-	"net"
 	"path"
 	"strings"
 	"time"
 
 	"schism/cluster"
+	"schism/cluster/templates"
 	"schism/configs/strictyaml"
 	"schism/systems"
 )
@@ -94,21 +94,16 @@ func (s *System) args(v cluster.View) []string {
 func galera(v cluster.View) []string {
 	var hosts []string
 	for _, node := range v.Nodes {
-		hosts = append(hosts, host(v, node))
+		hosts = append(hosts, templates.PeerOf(v, node).Host())
 	}
 	return []string{
 		"--wsrep-on=ON",
 		"--wsrep-provider=/usr/lib/galera/libgalera_smm.so",
 		"--wsrep-provider-options=pc.wait_prim_timeout=PT5M", // for the first node to be ready
 		"--wsrep-cluster-address=gcomm://" + strings.Join(hosts, ","),
-		"--wsrep-node-address=" + host(v, v.Node),
+		"--wsrep-node-address=" + templates.PeerOf(v, v.Node).Host(),
 		"--wsrep-sst-method=rsync",
 		"--binlog-format=ROW",
 		"--innodb-autoinc-lock-mode=2",
 	}
-}
-
-func host(v cluster.View, node string) string {
-	host, _, _ := net.SplitHostPort(v.Dial[node][cluster.ClientPort]) // View has valid addresses
-	return host
 }

@@ -7,7 +7,6 @@ import (
 	"embed"
 	"errors"
 	"io/fs"
-	"net"
 	"path"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 
 	"schism/clients/postgres"
 	"schism/cluster"
+	"schism/cluster/templates"
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/systems"
@@ -92,7 +92,7 @@ func environment(v cluster.View) []string {
 	var others []string
 	for _, node := range v.Nodes {
 		if node != v.Node {
-			others = append(others, hostOf(v, node))
+			others = append(others, templates.PeerOf(v, node).Host())
 		}
 	}
 	first := ""
@@ -151,14 +151,9 @@ func (s *System) Status(ctx context.Context, n cluster.Node) (systems.Status, er
 // nodeAt returns the node with this host; "" if there is none.
 func nodeAt(v cluster.View, host string) string {
 	for _, node := range v.Nodes {
-		if hostOf(v, node) == host {
+		if templates.PeerOf(v, node).Host() == host {
 			return node
 		}
 	}
 	return ""
-}
-
-func hostOf(v cluster.View, node string) string {
-	host, _, _ := net.SplitHostPort(v.Dial[node][cluster.ClientPort]) // a runtime made it
-	return host
 }

@@ -141,37 +141,29 @@ func (p *Settings) CheckAdded(d *strictyaml.Document) {
 }
 
 func (p *Settings) render(views []cluster.View, when string, d *strictyaml.Document) {
-	type text struct {
-		field  any
-		render func(cluster.View) error
-	}
-	var texts []text
-	for _, c := range []*templates.Command{&p.Command, &p.Ready.Command} {
-		texts = append(texts, text{c, func(v cluster.View) error { _, err := c.Args(v); return err }})
-	}
-	for _, name := range slices.Sorted(maps.Keys(p.Env)) {
-		texts = append(texts, text{strictyaml.Entry(&p.Env, name), func(v cluster.View) error {
-			_, err := p.Env[name].Render(v)
-			return err
-		}})
-	}
-	for _, path := range slices.Sorted(maps.Keys(p.Files)) {
-		texts = append(texts, text{strictyaml.Entry(&p.Files, path), func(v cluster.View) error {
-			_, err := p.Files[path].Content.Render(v)
-			return err
-		}})
-	}
 	for _, v := range views { // a mistake may be in the part for restarts
 		v.Restart = true
 		views = append(views, v)
 	}
-	for _, t := range texts {
+	try := func(field any, render func(cluster.View) error) {
 		for _, v := range views {
-			if err := t.render(v); err != nil {
-				d.Errorf(templates.Hint(err), []any{t.field, p}, "%s%v", when, err)
-				break
+			if err := render(v); err != nil {
+				d.Errorf(templates.Hint(err), []any{field, p}, "%s%v", when, err)
+				return
 			}
 		}
+	}
+	tryText := func(field any, text templates.Text) {
+		try(field, func(v cluster.View) error { _, err := text.Render(v); return err })
+	}
+	for _, c := range []*templates.Command{&p.Command, &p.Ready.Command} {
+		try(c, func(v cluster.View) error { _, err := c.Args(v); return err })
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.Env)) {
+		tryText(strictyaml.Entry(&p.Env, name), p.Env[name])
+	}
+	for _, path := range slices.Sorted(maps.Keys(p.Files)) {
+		tryText(strictyaml.Entry(&p.Files, path), p.Files[path].Content)
 	}
 }
 

@@ -76,8 +76,8 @@ func (r *Store) Announcements(
 	open()
 	lines := bufio.NewScanner(resp.Body)
 	for lines.Scan() {
-		a, err := decodeAnnouncement(lines.Bytes())
-		if err != nil {
+		var a history.Announcement
+		if err := json.Unmarshal(lines.Bytes(), &a); err != nil {
 			return fmt.Errorf("announcements of %s: %w", n.Name, err)
 		}
 		heard(a)
@@ -278,9 +278,4 @@ func (c *control) resumeElections(ctx context.Context, node string) (left []stri
 		return nil, err
 	}
 	return []string{"the election timer was still held; it runs again"}, c.HoldElection(ctx, node, false)
-}
-
-// decodeAnnouncement decodes a line of the stream.
-func decodeAnnouncement(line []byte) (a history.Announcement, err error) {
-	return a, json.Unmarshal(line, &a)
 }

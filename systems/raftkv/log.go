@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"path"
-	"slices"
 
 	"schism/systems"
 )
@@ -24,17 +23,13 @@ const (
 )
 
 // NewestLog returns the segment with the highest number. The names of segments are their numbers.
-func (r *Store) NewestLog(files []string) string {
-	var segments []string
+func (r *Store) NewestLog(files []string) (newest string) {
 	for _, name := range files {
 		if is, _ := path.Match(segmentPattern, name); is { // the pattern is valid
-			segments = append(segments, name)
+			newest = max(newest, name)
 		}
 	}
-	if len(segments) == 0 {
-		return ""
-	}
-	return slices.Max(segments)
+	return newest
 }
 
 // LastRecord reads the segment record by record. Those that repeat the previous segment do not
