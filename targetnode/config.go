@@ -9,6 +9,7 @@
 package targetnode
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -125,10 +126,8 @@ func (c *Config) Validate() error {
 	wrong(c.OpTimeout <= 0, "the operation time-out is %v: it must be positive", c.OpTimeout)
 	wrong(c.SnapshotEntries < 1, "the snapshot interval is %d entries: it must be at least 1", c.SnapshotEntries)
 	c.checkProtocol(wrong)
-	if _, err := parseDefects(c.Defects); err != nil {
-		errs = append(errs, err)
-	}
-	return errors.Join(errs...)
+	_, unknown := parseDefects(c.Defects)
+	return errors.Join(append(errs, unknown)...)
 }
 
 func (c *Config) checkProtocol(wrong func(bool, string, ...any)) {
@@ -191,15 +190,11 @@ const (
 	maxInflight    = 32 // unanswered appends per follower
 )
 
-func (c *Config) raftConfig(restarted bool) (raft.Config, error) {
-	defects, err := parseDefects(c.Defects)
-	if err != nil {
-		return raft.Config{}, err
-	}
+func (c *Config) raftConfig(restarted bool, defects raft.Defects) (raft.Config, error) {
 	rc := raft.Config{
 		ID:                c.id(),
 		ElectionTimeout:   raft.Duration(c.ElectionTimeout),
-		HeartbeatInterval: raft.Duration(c.HeartbeatInterval),
+		HeartbeatInterval: raft.Duration(cmp.Or(c.HeartbeatInterval, c.ElectionTimeout/6)),
 		PreVote:           c.PreVote,
 		CheckQuorum:       c.CheckQuorum,
 		ClockError:        c.ClockError,
@@ -208,17 +203,11 @@ func (c *Config) raftConfig(restarted bool) (raft.Config, error) {
 		MaxAppendBytes:    maxAppendBytes,
 		MaxInflight:       maxInflight,
 		CatchUp:           c.SnapshotEntries,
-		Seed:              c.Seed,
-		Defects:           defects.core,
+		Seed:              cmp.Or(c.Seed, rand.Uint64()),
+		Defects:           defects,
 	}
 	for i := range c.Peers {
 		rc.Nodes = append(rc.Nodes, raft.NodeID(i+1))
-	}
-	if rc.HeartbeatInterval == 0 {
-		rc.HeartbeatInterval = rc.ElectionTimeout / 6
-	}
-	if rc.Seed == 0 {
-		rc.Seed = rand.Uint64()
 	}
 	return rc, rc.Validate()
 }

@@ -110,12 +110,7 @@ func (d *disk) take() []job {
 
 // run executes jobs until ctx ends or a write fails.
 func (d *disk) run(ctx context.Context) {
-	var tick <-chan time.Time
-	if d.syncEvery > 0 {
-		ticker := time.NewTicker(d.syncEvery)
-		defer ticker.Stop()
-		tick = ticker.C
-	}
+	tick := time.Tick(d.syncEvery) // nil if that is 0
 	for {
 		var report durable
 		select {

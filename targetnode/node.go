@@ -82,11 +82,11 @@ const (
 
 func newNode(cfg Config, log *slog.Logger, wal *storage.Log, found raft.Durable) (*node, error) {
 	restarted := found.HardState != (raft.HardState{}) || len(found.Entries) > 0 || found.Snapshot.Index > 0
-	rc, err := cfg.raftConfig(restarted)
+	on, err := parseDefects(cfg.Defects)
 	if err != nil {
 		return nil, err
 	}
-	on, err := parseDefects(cfg.Defects)
+	rc, err := cfg.raftConfig(restarted, on.core)
 	if err != nil {
 		return nil, err
 	}
@@ -140,7 +140,7 @@ func newNode(cfg Config, log *slog.Logger, wal *storage.Log, found raft.Durable)
 		return nil, err
 	}
 	n.core.HoldElections(n.clock.now(), cfg.wasHeld())
-	if n.region, err = newRegion(n); err != nil {
+	if n.region, err = newRegion(n, on.lease); err != nil {
 		return nil, err
 	}
 	n.view.swap(n.core.Status(), n.region.view())

@@ -39,13 +39,9 @@ type passedOn struct {
 }
 
 // newRegion returns nil for a node without a region lease.
-func newRegion(n *node) (*region, error) {
+func newRegion(n *node, defects lease.Defects) (*region, error) {
 	if n.cfg.RegionLease == 0 {
 		return nil, nil
-	}
-	on, err := parseDefects(n.cfg.Defects)
-	if err != nil {
-		return nil, err
 	}
 	cfg := lease.Config{
 		Self:       n.cfg.id(),
@@ -53,7 +49,7 @@ func newRegion(n *node) (*region, error) {
 		Duration:   raft.Duration(n.cfg.RegionLease),
 		RenewEvery: raft.Duration(min(n.cfg.RegionLease/3, n.cfg.ElectionTimeout)),
 		ClockError: n.cfg.ClockError,
-		Defects:    on.lease,
+		Defects:    defects,
 		// Random, because answers to an earlier life of this node may still be under way. This life must
 		// not mistake them for its own.
 		FirstTicket: rand.Uint64(),

@@ -55,7 +55,7 @@ func (h *handler) op(w http.ResponseWriter, r *http.Request) {
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
 	if err != nil {
-		if tooLarge := (*http.MaxBytesError)(nil); errors.As(err, &tooLarge) {
+		if errors.As(err, new(*http.MaxBytesError)) {
 			refuse(w, http.StatusRequestEntityTooLarge, "the body is larger than "+strconv.Itoa(maxBody)+" bytes")
 			return
 		}
@@ -145,9 +145,9 @@ func (h *handler) status(w http.ResponseWriter, _ *http.Request) {
 
 // outcome describes the result of an operation in a word.
 func outcome(r kv.Result, err error) string {
-	e := (*Error)(nil)
+	e, known := errors.AsType[*Error](err)
 	switch {
-	case errors.As(err, &e):
+	case known:
 		return e.Outcome.String()
 	case err != nil:
 		return Unknown.String()
@@ -158,8 +158,8 @@ func outcome(r kv.Result, err error) string {
 }
 
 func (h *handler) fail(w http.ResponseWriter, err error) {
-	e := (*Error)(nil)
-	if !errors.As(err, &e) {
+	e, known := errors.AsType[*Error](err)
+	if !known {
 		e = &Error{Outcome: Unknown, Why: err.Error()}
 	}
 	answer(w, e.Outcome.status(), e)

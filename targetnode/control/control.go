@@ -81,43 +81,65 @@ type handler struct{ node Node }
 func Handler(node Node) http.Handler {
 	h := &handler{node}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /v1/failpoints", h.failpoints)
-	mux.HandleFunc("PUT /v1/failpoints/{name}", h.arm)
-	mux.HandleFunc("DELETE /v1/failpoints/{name}", h.disarm)
-	mux.HandleFunc("DELETE /v1/failpoints", h.disarmAll)
+	mux.Handle("GET /v1/failpoints", endpoint(h.failpoints))
+	mux.Handle("PUT /v1/failpoints/{name}", endpoint(h.arm))
+	mux.Handle("DELETE /v1/failpoints/{name}", endpoint(h.disarm))
+	mux.Handle("DELETE /v1/failpoints", endpoint(h.disarmAll))
 	mux.HandleFunc("GET /v1/announcements", h.announcements)
-	mux.HandleFunc("GET /v1/log", h.log)
-	mux.HandleFunc("GET /v1/clock", h.clock)
-	mux.HandleFunc("PUT /v1/clock", h.setClock)
-	mux.HandleFunc("POST /v1/transfer", h.transfer)
-	mux.HandleFunc("PUT /v1/election", h.election)
-	mux.HandleFunc("GET /v1/election", h.electionHeld)
-	mux.HandleFunc("POST /v1/campaign", h.campaign)
-	mux.HandleFunc("GET /v1/membership", h.membership)
-	mux.HandleFunc("POST /v1/membership", h.changeMembership)
-	return mux
+	mux.Handle("GET /v1/log", endpoint(h.log))
+	mux.Handle("GET /v1/clock", endpoint(h.clock))
+	mux.Handle("PUT /v1/clock", endpoint(h.setClock))
+	mux.Handle("POST /v1/transfer", endpoint(h.transfer))
+	mux.Handle("PUT /v1/election", endpoint(h.election))
+	mux.Handle("GET /v1/election", endpoint(h.electionHeld))
+	mux.Handle("POST /v1/campaign", endpoint(h.campaign))
+	mux.Handle("GET /v1/membership", endpoint(h.membership))
+	mux.Handle("POST /v1/membership", endpoint(h.changeMembership))
+	return http.MaxBytesHandler(mux, maxBody)
 }
 
-func (h *handler) failpoints(w http.ResponseWriter, _ *http.Request) {
-	answer(w, http.StatusOK, h.node.Points().States())
-}
+// endpoint returns the body of the answer to a request, or why it refuses the request.
+type endpoint func(*http.Request) (body any, err error)
 
-func (h *handler) arm(w http.ResponseWriter, r *http.Request) {
-	var arm failpoint.Arm
-	if err := read(w, r, &arm); err != nil {
-		refuse(w, err)
-		return
+// done is the body of an answer that only reports success.
+var done struct{}
+
+// unavailable is the error of a question that the node cannot answer now.
+type unavailable struct{ error }
+
+func (e endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	body, err := e(r)
+	switch {
+	case errors.As(err, new(unavailable)):
+		refuse(w, http.StatusServiceUnavailable, err)
+	case errors.Is(err, ErrNow):
+		refuse(w, http.StatusConflict, err)
+	case errors.Is(err, ErrUnknown):
+		refuse(w, http.StatusGatewayTimeout, err)
+	case err != nil:
+		refuse(w, http.StatusBadRequest, err)
+	default:
+		answer(w, http.StatusOK, body)
 	}
-	done(w, h.node.Points().Arm(failpoint.Name(r.PathValue("name")), arm))
 }
 
-func (h *handler) disarm(w http.ResponseWriter, r *http.Request) {
-	done(w, h.node.Points().Disarm(failpoint.Name(r.PathValue("name"))))
+func (h *handler) failpoints(*http.Request) (any, error) { return h.node.Points().States(), nil }
+
+func (h *handler) arm(r *http.Request) (any, error) {
+	var arm failpoint.Arm
+	if err := read(r, &arm); err != nil {
+		return nil, err
+	}
+	return done, h.node.Points().Arm(failpoint.Name(r.PathValue("name")), arm)
 }
 
-func (h *handler) disarmAll(w http.ResponseWriter, _ *http.Request) {
+func (h *handler) disarm(r *http.Request) (any, error) {
+	return done, h.node.Points().Disarm(failpoint.Name(r.PathValue("name")))
+}
+
+func (h *handler) disarmAll(*http.Request) (any, error) {
 	h.node.Points().DisarmAll()
-	done(w, nil)
+	return done, nil
 }
 
 // announcements streams the announcements of failpoints, one JSON object per line, until the client
@@ -150,84 +172,74 @@ func (h *handler) announcements(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (h *handler) log(w http.ResponseWriter, r *http.Request) {
+func (h *handler) log(r *http.Request) (any, error) {
 	key := r.URL.Query().Get("key")
 	if key == "" {
-		refuse(w, errors.New("key is missing: use /v1/log?key=x"))
-		return
+		return nil, errors.New("key is missing: use /v1/log?key=x")
 	}
 	log, err := h.node.Log(r.Context(), key)
 	if err != nil {
-		refuseAs(w, http.StatusServiceUnavailable, err)
-		return
+		return nil, unavailable{err}
 	}
-	answer(w, http.StatusOK, log)
+	return log, nil
 }
 
-func (h *handler) clock(w http.ResponseWriter, _ *http.Request) {
-	answer(w, http.StatusOK, h.node.Clock())
-}
+func (h *handler) clock(*http.Request) (any, error) { return h.node.Clock(), nil }
 
-func (h *handler) setClock(w http.ResponseWriter, r *http.Request) {
+func (h *handler) setClock(r *http.Request) (any, error) {
 	now := h.node.Clock() // missing fields keep their present values
 	c := struct {
 		Rate   float64        `json:"rate"`
 		Offset failpoint.Span `json:"offset"`
 	}{now.Rate, now.Offset}
-	if err := read(w, r, &c); err != nil {
-		refuse(w, err)
-		return
+	if err := read(r, &c); err != nil {
+		return nil, err
 	}
 	if c.Rate < 0 || c.Rate > maxRate {
-		refuse(w, fmt.Errorf("the rate is %v: it must be between 0 (the clock stands still) and %d", c.Rate, maxRate))
-		return
+		return nil, fmt.Errorf("the rate is %v: it must be between 0 (the clock stands still) and %d", c.Rate, maxRate)
 	}
-	done(w, h.node.SetClock(r.Context(), c.Rate, time.Duration(c.Offset)))
+	return done, h.node.SetClock(r.Context(), c.Rate, time.Duration(c.Offset))
 }
 
-func (h *handler) transfer(w http.ResponseWriter, r *http.Request) {
+func (h *handler) transfer(r *http.Request) (any, error) {
 	var to struct {
 		To string `json:"to"`
 	}
-	if err := read(w, r, &to); err != nil {
-		refuse(w, err)
-		return
+	if err := read(r, &to); err != nil {
+		return nil, err
 	}
-	done(w, h.node.Transfer(r.Context(), to.To))
+	return done, h.node.Transfer(r.Context(), to.To)
 }
 
-func (h *handler) electionHeld(w http.ResponseWriter, r *http.Request) {
+func (h *handler) electionHeld(r *http.Request) (any, error) {
 	held, err := h.node.ElectionsHeld(r.Context())
 	if err != nil {
-		refuseAs(w, http.StatusServiceUnavailable, err)
-		return
+		return nil, unavailable{err}
 	}
-	answer(w, http.StatusOK, map[string]bool{"hold": held})
+	return map[string]bool{"hold": held}, nil
 }
 
-func (h *handler) election(w http.ResponseWriter, r *http.Request) {
+func (h *handler) election(r *http.Request) (any, error) {
 	var timer struct {
 		Hold *bool `json:"hold"`
 	}
-	err := read(w, r, &timer)
-	if err == nil && timer.Hold == nil {
-		err = errors.New(`hold is missing: true or false`)
+	if err := read(r, &timer); err != nil {
+		return nil, err
 	}
-	if err != nil {
-		refuse(w, err)
-		return
+	if timer.Hold == nil {
+		return nil, errors.New(`hold is missing: true or false`)
 	}
-	done(w, h.node.HoldElections(r.Context(), *timer.Hold))
+	return done, h.node.HoldElections(r.Context(), *timer.Hold)
 }
 
-func (h *handler) campaign(w http.ResponseWriter, r *http.Request) {
-	done(w, h.node.Campaign(r.Context()))
+func (h *handler) campaign(r *http.Request) (any, error) {
+	return done, h.node.Campaign(r.Context())
 }
 
 // read decodes a body strictly. An unknown field is an error, because the sender expects an effect
 // that it does not have.
-func read(w http.ResponseWriter, r *http.Request, v any) error {
-	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody))
+func read(r *http.Request, v any) error {
+	d := json.NewDecoder(r.Body)
 	d.DisallowUnknownFields()
 	if err := d.Decode(v); err != nil {
 		return fmt.Errorf("read the body: %w", err)
@@ -238,22 +250,7 @@ func read(w http.ResponseWriter, r *http.Request, v any) error {
 	return nil
 }
 
-func done(w http.ResponseWriter, err error) {
-	switch {
-	case errors.Is(err, ErrNow):
-		refuseAs(w, http.StatusConflict, err)
-	case errors.Is(err, ErrUnknown):
-		refuseAs(w, http.StatusGatewayTimeout, err)
-	case err != nil:
-		refuse(w, err)
-	default:
-		answer(w, http.StatusOK, struct{}{})
-	}
-}
-
-func refuse(w http.ResponseWriter, err error) { refuseAs(w, http.StatusBadRequest, err) }
-
-func refuseAs(w http.ResponseWriter, status int, err error) {
+func refuse(w http.ResponseWriter, status int, err error) {
 	answer(w, status, map[string]string{"error": err.Error()})
 }
 
@@ -262,7 +259,7 @@ func refuseAs(w http.ResponseWriter, status int, err error) {
 func answer(w http.ResponseWriter, status int, body any) {
 	text, err := json.Marshal(body)
 	if err != nil {
-		refuseAs(w, http.StatusInternalServerError, fmt.Errorf("encode the answer: %w", err))
+		refuse(w, http.StatusInternalServerError, fmt.Errorf("encode the answer: %w", err))
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -53,24 +53,15 @@ func (c *Change) check() error {
 	return nil
 }
 
-func (h *handler) membership(w http.ResponseWriter, _ *http.Request) {
-	answer(w, http.StatusOK, h.node.Membership())
-}
+func (h *handler) membership(*http.Request) (any, error) { return h.node.Membership(), nil }
 
-func (h *handler) changeMembership(w http.ResponseWriter, r *http.Request) {
+func (h *handler) changeMembership(r *http.Request) (any, error) {
 	var c Change
-	err := read(w, r, &c)
-	if err == nil {
-		err = c.check()
+	if err := read(r, &c); err != nil {
+		return nil, err
 	}
-	if err != nil {
-		refuse(w, err)
-		return
+	if err := c.check(); err != nil {
+		return nil, err
 	}
-	m, err := h.node.ChangeMembership(r.Context(), c)
-	if err != nil {
-		done(w, err)
-		return
-	}
-	answer(w, http.StatusOK, m)
+	return h.node.ChangeMembership(r.Context(), c)
 }

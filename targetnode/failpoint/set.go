@@ -277,10 +277,8 @@ func (s *Set) hold(p *point, arm Arm) <-chan struct{} {
 	armed, released := p.arm, p.released
 	go func() {
 		defer close(awake)
-		timer := time.NewTimer(time.Duration(arm.For))
-		defer timer.Stop()
 		select {
-		case <-timer.C:
+		case <-time.After(time.Duration(arm.For)):
 		case <-released:
 		}
 		s.mu.Lock()

@@ -74,10 +74,8 @@ func (s *Set) announce(a Announcement) {
 		telling.Wait()
 		close(all)
 	}()
-	bound := time.NewTimer(announceTimeout)
-	defer bound.Stop()
 	select {
 	case <-all:
-	case <-bound.C:
+	case <-time.After(announceTimeout):
 	}
 }

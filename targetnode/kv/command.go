@@ -82,17 +82,9 @@ func (c *Command) Prepare() error {
 		errs = append(errs, fmt.Errorf("key has %d bytes; the limit is %d", len(c.Key), MaxKeyBytes))
 	}
 	for _, f := range fields {
-		if err := f.prepare(c, op); err != nil {
-			errs = append(errs, err)
-		}
+		errs = append(errs, f.prepare(c, op))
 	}
-	if err := c.prepareOps(op); err != nil {
-		errs = append(errs, err)
-	}
-	if err := c.prepareIdentity(op); err != nil {
-		errs = append(errs, err)
-	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, c.prepareOps(op), c.prepareIdentity(op))...)
 }
 
 // prepareOps prepares each part of a transaction like a separate command.

@@ -62,8 +62,8 @@ type oldValue struct {
 
 // rollback undoes the last change first, because two changes may concern the same key.
 func (s *Store) rollback(changes []oldValue) {
-	for i := len(changes) - 1; i >= 0; i-- {
-		if c := changes[i]; c.there {
+	for _, c := range slices.Backward(changes) {
+		if c.there {
 			s.values[c.key] = c.value
 		} else {
 			delete(s.values, c.key)

@@ -14,9 +14,7 @@ func (c *Config) Validate() error {
 		}
 	}
 	wrong(c.ID == 0, "the node's ID is 0: IDs start at 1")
-	if err := (Membership{Voters: c.Nodes}).Validate(); err != nil {
-		errs = append(errs, err)
-	}
+	errs = append(errs, Membership{Voters: c.Nodes}.Validate())
 	wrong(c.HeartbeatInterval <= 0, "the heartbeat interval is %d ns, it must be positive", c.HeartbeatInterval)
 	wrong(c.ElectionTimeout <= c.HeartbeatInterval,
 		"the election timeout of %d ns must be longer than the heartbeat interval of %d ns, or every heartbeat is too late",

@@ -8,6 +8,7 @@
 package storage
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -75,9 +76,7 @@ func Open(fsys FS, dir string, opts Options) (*Log, Recovered, error) {
 	if opts.Defects.NeverFsyncs {
 		fsys = forgetful{fsys}
 	}
-	if opts.SegmentSize == 0 {
-		opts.SegmentSize = DefaultSegmentSize
-	}
+	opts.SegmentSize = cmp.Or(opts.SegmentSize, DefaultSegmentSize)
 	if err := fsys.MkdirAll(dir); err != nil {
 		return nil, Recovered{}, fmt.Errorf("create the data directory: %w", err)
 	}
@@ -87,14 +86,12 @@ func Open(fsys FS, dir string, opts Options) (*Log, Recovered, error) {
 	}
 	l := &Log{fs: fsys, dir: dir, opts: opts, lock: lock}
 	found, unlogged, err := l.recover()
-	if err != nil {
-		lock.Close()
-		return nil, Recovered{}, err
-	}
 	// Always begin a new segment. To continue the recovered one would save a file per start. But then
 	// torn records could also lie in the middle of a file, and all rules about them would have to
 	// cover that.
-	err = l.beginSegment()
+	if err == nil {
+		err = l.beginSegment()
+	}
 	if err == nil && unlogged != nil {
 		l.Compact(unlogged.snapshot, unlogged.reset)
 		err = l.Sync()

@@ -14,11 +14,9 @@ func reserve(f *os.File, size int64) error {
 // is final, because the kernel may have dropped the dirty pages after a failed fsync.
 func syncData(f *os.File) error {
 	for {
-		err := syscall.Fdatasync(int(f.Fd()))
-		if err == syscall.EINTR {
-			continue
+		if err := syscall.Fdatasync(int(f.Fd())); err != syscall.EINTR {
+			return os.NewSyscallError("fdatasync", err)
 		}
-		return os.NewSyscallError("fdatasync", err)
 	}
 }
 

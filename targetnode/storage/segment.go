@@ -168,7 +168,7 @@ func (r *segmentReader) read(data []byte) (int64, error) {
 		case err == nil:
 			err = r.take(kind, payload)
 		}
-		if foreign := (*IdentityError)(nil); errors.As(err, &foreign) {
+		if errors.As(err, new(*IdentityError)) {
 			return 0, err
 		}
 		if err != nil {

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -97,7 +98,7 @@ func loadSnapshot(fsys FS, dir, identity string) (raft.Snapshot, error) {
 		return raft.Snapshot{}, nil
 	case err != nil:
 		return raft.Snapshot{}, fmt.Errorf("read the snapshot: %w", err)
-	case len(data) < len(snapshotMagic) || string(data[:len(snapshotMagic)]) != snapshotMagic:
+	case !bytes.HasPrefix(data, []byte(snapshotMagic)):
 		return raft.Snapshot{}, &DamageError{name, 0, "not the beginning of a snapshot"}
 	}
 	r := snapshotReader{identity: identity, name: name}
@@ -112,7 +113,7 @@ func loadSnapshot(fsys FS, dir, identity string) (raft.Snapshot, error) {
 		case err == nil:
 			err = r.take(kind, payload)
 		}
-		if foreign := (*IdentityError)(nil); errors.As(err, &foreign) {
+		if errors.As(err, new(*IdentityError)) {
 			return raft.Snapshot{}, err
 		}
 		if err != nil {
@@ -153,9 +154,7 @@ func (r *snapshotReader) take(kind recordType, payload []byte) (err error) {
 }
 
 func appendSnapshotHead(buf []byte, s raft.Snapshot) []byte {
-	var p []byte
-	p = binary.LittleEndian.AppendUint64(p, uint64(s.Index))
-	p = binary.LittleEndian.AppendUint64(p, uint64(s.Term))
+	p := appendPosition(nil, position{s.Index, s.Term})
 	p = binary.LittleEndian.AppendUint64(p, uint64(len(s.Data)))
 	return appendRecord(buf, recordSnapshot, p, s.Members.Encode())
 }

@@ -37,10 +37,7 @@ func (f *forwards) push(body []byte) bool {
 	}
 	f.mu.Unlock()
 	if room {
-		select {
-		case f.ready <- struct{}{}:
-		default:
-		}
+		wake(f.ready)
 	}
 	return room
 }

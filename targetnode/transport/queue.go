@@ -37,12 +37,13 @@ func (q *queue) push(m raft.Message) {
 	}
 	q.messages = append(q.messages, m)
 	q.mu.Unlock()
-	q.wake()
+	wake(q.ready)
 }
 
-func (q *queue) wake() {
+// wake puts a token into ready, unless it has one.
+func wake(ready chan<- struct{}) {
 	select {
-	case q.ready <- struct{}{}:
+	case ready <- struct{}{}:
 	default:
 	}
 }
@@ -52,7 +53,7 @@ func (q *queue) open() {
 	q.mu.Lock()
 	q.limit = openLimit
 	q.mu.Unlock()
-	q.wake()
+	wake(q.ready)
 }
 
 // shut is called when a connection has ended.
@@ -76,10 +77,8 @@ func (q *queue) take(used []raft.Message) []raft.Message {
 
 // sleep waits for the duration d or until ctx ends.
 func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(d):
 	case <-ctx.Done():
 	}
 }

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 )
@@ -28,7 +29,8 @@ func Play(sc Schedule, seeds int, each func(Finding) (enough bool)) Stats {
 		wg.Go(func() {
 			for !stop.Load() {
 				mine := sc
-				if mine.Seed = next.Add(1); mine.Seed > uint64(seeds) {
+				mine.Seed = next.Add(1)
+				if mine.Seed > uint64(seeds) {
 					return
 				}
 				r := mine.Run()
@@ -49,16 +51,8 @@ func Play(sc Schedule, seeds int, each func(Finding) (enough bool)) Stats {
 // none is given. It returns the lowest such seed, or false if there is none. The Stats cover only
 // the schedule that was found.
 func Find(sc Schedule, seeds int, invariants ...string) (found Finding, ok bool) {
-	wanted := func(v *Violation) bool {
-		for _, name := range invariants {
-			if v.Invariant == name {
-				return true
-			}
-		}
-		return len(invariants) == 0
-	}
 	Play(sc, seeds, func(f Finding) bool {
-		if f.Violation == nil || !wanted(f.Violation) {
+		if f.Violation == nil || len(invariants) > 0 && !slices.Contains(invariants, f.Violation.Invariant) {
 			return false
 		}
 		if !ok || f.Seed < found.Seed {

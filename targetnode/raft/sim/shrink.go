@@ -1,5 +1,9 @@
 package sim
 
+import (
+	"maps"
+)
+
 // shrinkRuns limits the number of schedules that the search for a shorter one plays.
 const shrinkRuns = 3000
 
@@ -69,9 +73,7 @@ func (sc Schedule) runAndRecord() (Result, []disturbance) {
 
 func with(known map[disturbance]bool, more []disturbance) map[disturbance]bool {
 	all := make(map[disturbance]bool, len(known)+len(more))
-	for d := range known {
-		all[d] = true
-	}
+	maps.Copy(all, known)
 	for _, d := range more {
 		all[d] = true
 	}

@@ -112,9 +112,7 @@ func (c *file) keepSome(random *rand.Rand) {
 		return // a truncation is complete or has no effect
 	}
 	cut := random.IntN(len(after) + 1)
-	if cut > len(c.durable) {
-		c.durable = append(c.durable, make([]byte, cut-len(c.durable))...)
-	}
+	c.durable = grow(c.durable, int64(cut))
 	copy(c.durable, after[:cut])
 }
 
