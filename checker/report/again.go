@@ -2,6 +2,7 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"html/template"
@@ -19,15 +20,8 @@ func again(in Input) []command {
 	return []command{
 		{"Repeat the run. The seed fixes the operations and the faults, not the timing inside the system, so it may take " +
 			"more than one try.", "schism run " + checker.ShowPath(plain(path.Join(in.Dir, "scenario.yaml")))},
-		{"Check this history again, without a cluster.", "schism check " + checker.ShowPath(plain(orHere(in.Dir)))},
+		{"Check this history again, without a cluster.", "schism check " + checker.ShowPath(plain(cmp.Or(in.Dir, ".")))},
 	}
-}
-
-func orHere(dir string) string {
-	if dir == "" {
-		return "."
-	}
-	return dir
 }
 
 // file is a file to open. Inside means that the page contains it.

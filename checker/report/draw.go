@@ -4,21 +4,13 @@ import (
 	"fmt"
 	"html/template"
 	"math"
+	"slices"
 )
 
 // draw returns the scene as SVG. id makes the element ids unique in the page.
 func (sc *scene) draw(id, description string) template.HTML {
 	c := &canvas{}
-	st := sc.style
-	c.open("svg", "class", "fig "+st.id, "viewBox", fmt.Sprintf("0 0 %s %s", num(st.width), num(sc.height)), "role",
-		"group",
-		"aria-labelledby", id+"-t "+id+"-d")
-	c.open("title", "id", id+"-t")
-	c.b.WriteString("Timeline of the operations, the faults and the nodes")
-	c.close("title")
-	c.open("desc", "id", id+"-d")
-	c.b.WriteString(template.HTMLEscapeString(description))
-	c.close("desc")
+	c.figure(sc.style, sc.height, "group", id, "Timeline of the operations, the faults and the nodes", description)
 	sc.drawGround(c)
 	sc.drawNodes(c)
 	sc.drawFaults(c)
@@ -38,16 +30,15 @@ func (sc *scene) drawGround(c *canvas) {
 	bottom := sc.plot.y + sc.plot.h
 	for _, b := range sc.bands {
 		c.rect("band", b)
-		c.path("bandedge", new(pen).step("M", b.x, b.y).step("V", bottom).String())
+		c.path("bandedge", moveTo(b.x, b.y).step("V", bottom))
 	}
 	grid := &pen{}
 	for _, m := range sc.marks {
 		grid.step("M", m.x, plotTop-6).step("V", bottom)
 	}
-	c.path("grid", grid.String())
+	c.path("grid", grid)
 	for _, m := range sc.markers {
-		c.path("guide", new(pen).step("M", m.x, markerY+sc.style.marker).step("L", m.at, plotTop-6).step("V",
-			bottom).String())
+		c.path("guide", moveTo(m.x, markerY+sc.style.marker).step("L", m.at, plotTop-6).step("V", bottom))
 	}
 	for _, m := range sc.marks {
 		c.label(m.label)
@@ -104,9 +95,9 @@ func drawStretch(c *canvas, p stripPiece, y, height float64) {
 	case roleDown, rolePaused:
 		c.rect(p.role, box)
 	case roleFollower:
-		c.path("follower", new(pen).step("M", p.x0, y).step("H", p.x1).String())
+		c.path("follower", moveTo(p.x0, y).step("H", p.x1))
 	default:
-		c.path("unseen", new(pen).step("M", p.x0, y).step("H", p.x1).String())
+		c.path("unseen", moveTo(p.x0, y).step("H", p.x1))
 	}
 }
 
@@ -120,11 +111,11 @@ func (sc *scene) drawFaults(c *canvas) {
 			class += " refuted"
 		}
 		c.open("g")
-		c.title(f.title)
+		c.text("title", f.title)
 		c.rect(class, f.bar)
 		if f.goesOn {
 			x, y := f.bar.x+f.bar.w, f.bar.y+f.bar.h/2
-			c.path("goeson", new(pen).step("M", x, y-5).step("l", 5, 5).step("l", -5, 5).String())
+			c.path("goeson", moveTo(x, y-5).step("l", 5, 5).step("l", -5, 5))
 		}
 		c.close("g")
 	}
@@ -135,24 +126,11 @@ func (sc *scene) drawFolds(c *canvas) {
 	top, bottom := sc.plot.y-6, sc.plot.y+sc.plot.h+2
 	const tooth = 6.0
 	for _, f := range sc.folds {
-		x0, x1 := f.x, f.x+f.width
-		outline, edges := new(pen), new(pen)
-		left, right := zigzag(x0, top, bottom, tooth), zigzag(x1, top, bottom, tooth)
-		outline.step("M", left[0][0], left[0][1])
-		for _, p := range left[1:] {
-			outline.step("L", p[0], p[1])
-		}
-		for i := len(right) - 1; i >= 0; i-- {
-			outline.step("L", right[i][0], right[i][1])
-		}
-		for _, side := range [][][2]float64{left, right} {
-			edges.step("M", side[0][0], side[0][1])
-			for _, p := range side[1:] {
-				edges.step("L", p[0], p[1])
-			}
-		}
-		c.path("tear", outline.step("Z").String())
-		c.path("tearedge", edges.String())
+		left, right := zigzag(f.x, top, bottom, tooth), zigzag(f.x+f.width, top, bottom, tooth)
+		edges := new(pen).through(left).through(right)
+		slices.Reverse(right)
+		c.path("tear", new(pen).through(slices.Concat(left, right)).step("Z"))
+		c.path("tearedge", edges)
 	}
 }
 
@@ -168,22 +146,14 @@ func zigzag(x, top, bottom, tooth float64) [][2]float64 {
 
 func (sc *scene) drawLanes(c *canvas) {
 	for _, row := range sc.lanes {
-		c.path("lane", new(pen).step("M", sc.style.left, row.y).step("H", sc.style.right).String())
+		c.path("lane", moveTo(sc.style.left, row.y).step("H", sc.style.right))
 		c.label(row.name)
-		ticks := &pen{}
+		ticks := new(pen)
 		for _, x := range row.ticks {
 			ticks.step("M", x, row.y-3).step("v", 6)
 		}
 		if len(row.ticks) > 0 {
-			c.path("tick", ticks.String())
-		}
-	}
-}
-
-func (sc *scene) drawOperations(c *canvas) {
-	for _, row := range sc.lanes {
-		for _, o := range row.ops {
-			sc.drawOperation(c, o)
+			c.path("tick", ticks)
 		}
 	}
 }
@@ -198,23 +168,23 @@ func (sc *scene) drawOperation(c *canvas, o opBar) {
 	}
 	c.open("g", "class", class, "tabindex", 0, "role", "img", "aria-label", ariaLabel(o.op), "data-t",
 		int64(o.op.ReturnTime), "data-op", o.op.Call)
-	c.title(ariaLabel(o.op))
+	c.text("title", ariaLabel(o.op))
 	b := o.bar
 	c.rect("hit", rect{b.x - 6, b.y - 6, b.w + 12, b.h + 12})
 	c.rect("bar", b)
 	top, end := b.y-3, b.y+b.h+3
-	caps := new(pen).step("M", b.x, top).step("V", end)
+	caps := moveTo(b.x, top).step("V", end)
 	if o.open {
 		x := sc.axis.right()
 		y := b.y + b.h/2
-		c.path("open", new(pen).step("M", b.x+b.w, y).step("H", x-2).String())
-		c.path("openend", new(pen).step("M", x-6, y-4).step("l", 5, 4).step("l", -5, 4).String())
+		c.path("open", moveTo(b.x+b.w, y).step("H", x-2))
+		c.path("openend", moveTo(x-6, y-4).step("l", 5, 4).step("l", -5, 4))
 	} else {
 		caps.step("M", b.x+b.w, top).step("V", end)
 	}
-	c.path("cap", caps.String())
+	c.path("cap", caps)
 	if o.stem {
-		c.path("stem", new(pen).step("M", o.label.x+2, top-1).step("V", o.label.y+3).String())
+		c.path("stem", moveTo(o.label.x+2, top-1).step("V", o.label.y+3))
 	}
 	c.label(o.label)
 	c.close("g")
@@ -248,7 +218,11 @@ func (sc *scene) drawContradiction(c *canvas) {
 		c.path("arrow value", curve(l.value))
 		c.path("arrowhead value", arrowhead(l.value))
 	}
-	sc.drawOperations(c)
+	for _, row := range sc.lanes {
+		for _, o := range row.ops {
+			sc.drawOperation(c, o)
+		}
+	}
 	if l := sc.contradiction; l != nil {
 		for _, text := range l.labels {
 			c.label(text)
@@ -256,18 +230,18 @@ func (sc *scene) drawContradiction(c *canvas) {
 	}
 }
 
-func curve(b bezier) string {
-	return new(pen).step("M", b.x0, b.y0).step("C", b.x1, b.y1, b.x2, b.y2, b.x3, b.y3).String()
+func curve(b bezier) *pen {
+	return moveTo(b.x0, b.y0).step("C", b.x1, b.y1, b.x2, b.y2, b.x3, b.y3)
 }
 
 // arrowhead is the tip of the arrow, in the direction of the end of the curve.
-func arrowhead(b bezier) string {
+func arrowhead(b bezier) *pen {
 	x, y := b.at(0.96)
 	dx, dy := b.x3-x, b.y3-y
 	n := max(1e-9, math.Hypot(dx, dy))
 	dx, dy = dx/n*8, dy/n*8
-	return new(pen).step("M", b.x3+dx*0.2, b.y3+dy*0.2).
-		step("L", b.x3-dx-dy*0.45, b.y3-dy+dx*0.45).step("L", b.x3-dx+dy*0.45, b.y3-dy-dx*0.45).step("Z").String()
+	return moveTo(b.x3+dx*0.2, b.y3+dy*0.2).
+		step("L", b.x3-dx-dy*0.45, b.y3-dy+dx*0.45).step("L", b.x3-dx+dy*0.45, b.y3-dy-dx*0.45).step("Z")
 }
 
 func (sc *scene) drawMarkers(c *canvas) {
@@ -279,10 +253,8 @@ func (sc *scene) drawMarkers(c *canvas) {
 		}
 		c.open("g", "class", class, "data-step", m.n)
 		c.leaf("circle", "cx", m.x, "cy", markerY, "r", st.marker)
-		n := fmt.Sprint(m.n)
-		c.open("text", "class", "number bold", "x", m.x, "y", markerY+4, "font-size", st.small, "text-anchor", "middle")
-		c.b.WriteString(n)
-		c.close("text")
+		c.text("text", fmt.Sprint(m.n), "class", "number bold", "x", m.x, "y", markerY+4, "font-size", st.small,
+			"text-anchor", "middle")
 		c.close("g")
 	}
 }
@@ -290,18 +262,18 @@ func (sc *scene) drawMarkers(c *canvas) {
 func (sc *scene) drawMini(c *canvas) {
 	m := sc.mini
 	c.label(m.name)
-	shape := new(pen).step("M", m.frame.x, m.frame.y+m.frame.h)
+	shape := moveTo(m.frame.x, m.frame.y+m.frame.h)
 	step := m.frame.w / float64(len(m.bars))
 	for i, v := range m.bars {
 		shape.step("V", m.frame.y+m.frame.h*(1-v)).step("H", m.frame.x+step*float64(i+1))
 	}
-	c.path("mini", shape.step("V", m.frame.y+m.frame.h).step("Z").String())
+	c.path("mini", shape.step("V", m.frame.y+m.frame.h).step("Z"))
 	for _, f := range m.faults {
 		c.rect("minifault", f)
 	}
 	w := m.window
-	c.path("lead", new(pen).step("M", sc.style.left, m.leadY[0]+1).step("L", w.x, w.y).
-		step("M", sc.style.right, m.leadY[0]+1).step("L", w.x+w.w, w.y).String())
+	c.path("lead", moveTo(sc.style.left, m.leadY[0]+1).step("L", w.x, w.y).
+		step("M", sc.style.right, m.leadY[0]+1).step("L", w.x+w.w, w.y))
 	c.rect("window", w)
 	for _, l := range m.marks {
 		c.label(l)

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,12 +10,8 @@ import (
 )
 
 func runLine(in Input) string {
-	var parts []string
-	for _, p := range []string{in.Scenario.Name, in.Scenario.Runtime} {
-		if p != "" {
-			parts = append(parts, name(p))
-		}
-	}
+	parts := []string{in.Scenario.Name, in.Scenario.Runtime}
+	parts = names(slices.DeleteFunc(parts, func(p string) bool { return p == "" }))
 	if in.Scenario.Seed != "" {
 		parts = append(parts, "seed "+name(in.Scenario.Seed))
 	}

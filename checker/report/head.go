@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"html/template"
@@ -201,7 +202,7 @@ func strongest(worth []checker.Worth) []string {
 
 func (h *head) unknown(in Input) {
 	h.Lede = []fragment{{"The checks could neither confirm nor refute the promises of the system.", ""}}
-	if reasons := plainReasons(in.Result); len(reasons) > 0 {
+	if reasons := in.Result.Why; len(reasons) > 0 {
 		h.Lede = []fragment{{sentence(upper(ellipsis(plain(reasons[0]), 600))), ""}}
 	}
 	h.Label = "Known so far:"
@@ -211,20 +212,8 @@ func (h *head) unknown(in Input) {
 
 // decidedKeys lists the decided keys and the undecided ones.
 func decidedKeys(r *checker.Result) string {
-	var holds, open []string
-	for _, c := range r.Checks {
-		for _, k := range c.Keys {
-			switch k.Verdict {
-			case checker.Valid:
-				holds = append(holds, name(k.Key))
-			case checker.Unknown:
-				open = append(open, name(k.Key))
-			}
-		}
-	}
-	slices.Sort(holds)
-	slices.Sort(open)
-	holds, open = slices.Compact(holds), slices.Compact(open)
+	shown := func(v checker.Verdict) []string { return sortedSet(names(keysWith(r, v))) }
+	holds, open := shown(checker.Valid), shown(checker.Unknown)
 	if len(holds)+len(open) == 0 {
 		return "Nothing was decided."
 	}
@@ -236,6 +225,24 @@ func decidedKeys(r *checker.Result) string {
 		text += ", undecided: " + list(shorten(open, 8))
 	}
 	return text + "."
+}
+
+// keysWith returns the sorted keys that have one of the verdicts in some check.
+func keysWith(r *checker.Result, verdicts ...checker.Verdict) (keys []string) {
+	for _, c := range r.Checks {
+		for _, k := range c.Keys {
+			if slices.Contains(verdicts, k.Verdict) {
+				keys = append(keys, k.Key)
+			}
+		}
+	}
+	return sortedSet(keys)
+}
+
+// sortedSet sorts a slice in place, and removes repetitions.
+func sortedSet[T cmp.Ordered](all []T) []T {
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 func shorten(names []string, n int) []string {
@@ -250,29 +257,16 @@ func (h *head) vacuous(in Input) {
 	var missing []string
 	for _, w := range in.Result.Worth {
 		if !w.Holds {
-			missing = append(missing, sentence(upper(fmt.Sprintf("%s: seen %s", plain(w.What), orNothing(plain(w.Seen))))))
+			missing = append(missing, sentence(upper(plain(w.What)+": seen "+cmp.Or(plain(w.Seen), "nothing"))))
 		}
 	}
 	h.Label = "Fix first:"
 	if len(missing) == 0 {
-		missing = append(missing, plainReasons(in.Result)...)
+		for _, why := range in.Result.Why {
+			missing = append(missing, plain(why))
+		}
 	}
 	h.Why = shorten(missing, 4)
-}
-
-func orNothing(s string) string {
-	if s == "" {
-		return "nothing"
-	}
-	return s
-}
-
-func plainReasons(r *checker.Result) []string {
-	var out []string
-	for _, w := range r.Why {
-		out = append(out, plain(w))
-	}
-	return out
 }
 
 // notes are warnings that a reader must know before trusting the page.
@@ -313,12 +307,7 @@ func sentence(s string) string {
 }
 
 func keyWords(r *checker.Result) string {
-	keys := make(map[string]bool)
-	for _, c := range r.Checks {
-		for _, k := range c.Keys {
-			keys[k.Key] = true
-		}
-	}
+	keys := keysWith(r, checker.Valid, checker.Invalid, checker.Unknown, checker.Vacuous)
 	if len(keys) == 0 {
 		return ""
 	}

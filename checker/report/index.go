@@ -51,10 +51,10 @@ const running = "running"
 // WriteIndex writes the page. Like a report, it needs no network and no other file.
 func WriteIndex(w io.Writer, in Index) error {
 	page, err := framed(indexHTML, newIndexPage(in))
-	if err != nil {
-		return fmt.Errorf("the index page: %w", err)
+	if err == nil {
+		_, err = w.Write(page)
 	}
-	if _, err := w.Write(page); err != nil {
+	if err != nil {
 		return fmt.Errorf("the index page: %w", err)
 	}
 	return nil
@@ -92,7 +92,8 @@ func newIndexPage(in Index) *indexPage {
 	expected, worst := 0, checker.Valid
 	for _, r := range in.Rows {
 		line := newIndexLine(r)
-		if line.Bad = !line.Good && r.Now == ""; line.Good {
+		line.Bad = !line.Good && r.Now == ""
+		if line.Good {
 			expected++
 		} else if line.Bad {
 			worst = checker.Compose(worst, verdictOf(r))
@@ -103,7 +104,8 @@ func newIndexPage(in Index) *indexPage {
 		took += r.Took
 		p.Rows = append(p.Rows, line)
 	}
-	if p.show(worst); in.Store {
+	p.show(worst)
+	if in.Store {
 		p.describeStore(in)
 		return p
 	}
@@ -136,8 +138,7 @@ func indexLede(expected, all int) string {
 }
 
 func newIndexLine(r IndexRow) indexLine {
-	line := indexLine{Name: ellipsis(plain(r.Name), 60), About: ellipsis(plain(r.About), 300),
-		Took: fmt.Sprintf("%.1f s", r.Took.Seconds())}
+	line := indexLine{Name: ellipsis(plain(r.Name), 60), About: ellipsis(plain(r.About), 300)}
 	if r.Repeats != nil {
 		first := newIndexLine(*r.Repeats)
 		line.Repeats = &first
@@ -148,8 +149,8 @@ func newIndexLine(r IndexRow) indexLine {
 	if r.Page != "" {
 		line.Href = template.URL((&url.URL{Path: r.Page}).String())
 	}
-	if r.Took == 0 {
-		line.Took = ""
+	if r.Took != 0 {
+		line.Took = fmt.Sprintf("%.1f s", r.Took.Seconds())
 	}
 	switch {
 	case r.Now != "":

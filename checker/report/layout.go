@@ -26,7 +26,6 @@ func (c timeline) layout(s story, st style) *scene {
 	sc := &scene{style: st, axis: newAxis(s.window, s.folds, st.left, st.right, st.fold)}
 	sc.timeAxis()
 	sc.stepMarkers(s.steps)
-	sc.foldSigns()
 	y := sc.clientLanes(s, plotTop)
 	y = sc.faultRows(c, s, y+10)
 	y = sc.nodeStrips(c, s, y+12)
@@ -37,6 +36,7 @@ func (c timeline) layout(s story, st style) *scene {
 	return sc
 }
 
+// timeAxis places the labels of the times, and the signs and labels of the folds.
 func (sc *scene) timeAxis() {
 	st := sc.style
 	at, step := sc.axis.marks(st.axisMarks)
@@ -46,6 +46,8 @@ func (sc *scene) timeAxis() {
 			l := sc.foldLabel(p)
 			sc.foldLabels = append(sc.foldLabels, l)
 			taken = append(taken, l.box())
+			width := p.x1 - p.x0
+			sc.folds = append(sc.folds, foldSign{x: p.x0 + 0.3*width, width: 0.4 * width})
 		}
 	}
 	for _, t := range at {
@@ -157,14 +159,11 @@ func (sc *scene) clientLanes(s story, y float64) float64 {
 }
 
 func laneName(who string, brief bool) string {
-	if !brief {
-		return who
+	if number, isClient := strings.CutPrefix(who, "client "); brief && isClient {
+		return "c" + number
 	}
-	if who == "final read" {
+	if brief && who == "final read" {
 		return "final"
-	}
-	if after, ok := strings.CutPrefix(who, "client "); ok {
-		return "c" + after
 	}
 	return who
 }
@@ -284,16 +283,6 @@ func (sc *scene) opText(o proofOp, width float64) (text, rest string) {
 		}
 	}
 	return fit(o.brief(), size, width, true), ""
-}
-
-// foldSigns marks the folded times.
-func (sc *scene) foldSigns() {
-	for _, p := range sc.axis.pieces {
-		if p.folded {
-			width := p.x1 - p.x0
-			sc.folds = append(sc.folds, foldSign{x: p.x0 + 0.3*width, width: 0.4 * width})
-		}
-	}
 }
 
 // foldLabel shows the length of a folded time, in the row of the axis.

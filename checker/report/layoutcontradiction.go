@@ -1,6 +1,9 @@
 package report
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // placeContradiction places the two arrows between the last two lanes, and their texts.
 func (sc *scene) placeContradiction(s story) {
@@ -72,7 +75,7 @@ func (sc *scene) contradictionLabels(w *contradiction, l *contradictionShape, re
 	}
 	var labels []label
 	var taken []rect
-	obstacles := append(append([][2]float64{}, clock...), value...)
+	obstacles := slices.Concat(clock, value)
 	for _, f := range sc.folds {
 		for y := region.y; y < region.y+region.h; y += 6 {
 			obstacles = append(obstacles, [2]float64{f.x, y}, [2]float64{f.x + f.width, y})
@@ -149,7 +152,7 @@ func nearOwn(b rect, own, other [][2]float64) float64 {
 // between is the cost of a position between the two arrows, which is reserved for the verdict.
 func between(b rect, clock, value [][2]float64) float64 {
 	x, y := b.x+b.w/2, b.y+b.h/2
-	loop := append(append([][2]float64{}, clock...), value...) // along one arrow, and back along the other
+	loop := slices.Concat(clock, value) // along one arrow, and back along the other
 	odd := false
 	for i, p := range loop {
 		q := loop[(i+1)%len(loop)]

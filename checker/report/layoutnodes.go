@@ -114,7 +114,7 @@ func (sc *scene) nodeStrips(c timeline, s story, y float64) float64 {
 	w := sc.axis.window()
 	cutFrom, cutTo := w.to, w.from
 	for _, k := range c.net.cuts {
-		if focus.CallTime >= k.from && focus.CallTime <= k.to {
+		if k.contains(focus.CallTime) {
 			cutFrom, cutTo = min(cutFrom, k.from), max(cutTo, k.to)
 		}
 	}
@@ -225,10 +225,8 @@ func roleWords(s stretch, brief bool) []string {
 		return []string{"leader, " + term, term}
 	case roleCandidate, rolePreCandidate:
 		return []string{"candidate"}
-	case roleDown:
-		return []string{"down"}
-	case rolePaused:
-		return []string{"paused"}
+	case roleDown, rolePaused:
+		return []string{s.role}
 	}
 	return nil
 }

@@ -11,10 +11,10 @@ import (
 
 // linkState says which nodes could communicate from a time on, until the next linkState.
 type linkState struct {
-	From    time.Duration
-	Cut     [][2]int // from → to, as indexes in the list of nodes
-	Stopped []int
-	Text    string
+	From    time.Duration `json:"from"`
+	Cut     [][2]int      `json:"cut"` // from → to, as indexes in the list of nodes
+	Stopped []int         `json:"stopped"`
+	Text    string        `json:"text"`
 }
 
 // linkStates are all link states in the window. The matrix beside the story shows the one at the
@@ -27,9 +27,8 @@ func (c timeline) linkStates(w interval) []linkState {
 		}
 	}
 	at = slices.DeleteFunc(at, func(t time.Duration) bool { return !w.contains(t) })
-	slices.Sort(at)
 	var all []linkState
-	for _, t := range slices.Compact(at) {
+	for _, t := range sortedSet(at) {
 		s := c.links(t)
 		if k := len(all) - 1; k >= 0 && all[k].Text == s.Text && slices.Equal(all[k].Cut, s.Cut) &&
 			slices.Equal(all[k].Stopped, s.Stopped) {
@@ -57,14 +56,14 @@ func (c timeline) links(t time.Duration) linkState {
 }
 
 func (c timeline) stoppedWords(stopped []int) string {
-	if len(stopped) == 0 {
-		return ""
-	}
 	var who []string
 	for _, i := range stopped {
 		who = append(who, name(c.net.nodes[i]))
 	}
-	if len(who) == 1 {
+	switch len(who) {
+	case 0:
+		return ""
+	case 1:
 		return " " + who[0] + " was not running."
 	}
 	return " " + list(who) + " were not running."

@@ -85,13 +85,12 @@ func (c timeline) logs(in Input, stories []story) *logsView {
 		v.Rows, times = append(v.Rows, part.Rows...), append(times, part.Sub)
 		v.cut, v.sampled = v.cut || part.cut, v.sampled || part.sampled
 	}
-	slices.SortStableFunc(v.Rows, func(a, b logRow) int {
+	compare := func(a, b logRow) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), strings.Compare(a.Node, b.Node), cmp.Compare(a.offset, b.offset),
 			strings.Compare(a.Text, b.Text))
-	})
-	v.Rows = slices.CompactFunc(v.Rows, func(a, b logRow) bool { // the excerpts may overlap
-		return a.At == b.At && a.Node == b.Node && a.offset == b.offset && a.Text == b.Text
-	})
+	}
+	slices.SortStableFunc(v.Rows, compare)
+	v.Rows = slices.CompactFunc(v.Rows, func(a, b logRow) bool { return compare(a, b) == 0 }) // the excerpts may overlap
 	v.Sub = upper(list(slices.Compact(times))) + ", with the operations of the proof and the faults. A line has the " +
 		"time at which it reached schism, a few milliseconds after the node wrote it."
 	if v.cut {

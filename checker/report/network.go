@@ -13,24 +13,23 @@ type network struct {
 	history *history.History
 	cuts    []cut
 	outages []outage
-	end     time.Duration
 }
 
 // cut is a partition, from the time when all its links were cut.
 type cut struct {
-	from, to time.Duration
-	links    map[[2]string]bool // from → to
+	interval
+	links map[[2]string]bool // from → to
 }
 
 // outage is the time during which a fault kept nodes from running.
 type outage struct {
-	from, to time.Duration
-	kind     string // roleDown or rolePaused
-	nodes    []string
+	interval
+	kind  string // roleDown or rolePaused
+	nodes []string
 }
 
 func newNetwork(h *history.History, nodes []string) network {
-	n := network{nodes: nodes, history: h, end: h.End}
+	n := network{nodes: nodes, history: h}
 	for _, f := range h.Faults {
 		if refuted(f) {
 			continue // it had no effect: the links were open
@@ -38,13 +37,13 @@ func newNetwork(h *history.History, nodes []string) network {
 		from, to := inPlace(f, h.End)
 		all := f.Resolved()
 		if links := cutLinks(all); len(links) > 0 {
-			n.cuts = append(n.cuts, cut{from, to, links})
+			n.cuts = append(n.cuts, cut{interval{from, to}, links})
 		}
 		if down := all.Effects[history.Down]; len(down) > 0 {
-			n.outages = append(n.outages, outage{from, to, roleDown, down})
+			n.outages = append(n.outages, outage{interval{from, to}, roleDown, down})
 		}
 		if paused := all.Effects[history.Paused]; len(paused) > 0 {
-			n.outages = append(n.outages, outage{from, to, rolePaused, paused})
+			n.outages = append(n.outages, outage{interval{from, to}, rolePaused, paused})
 		}
 	}
 	return n
@@ -97,24 +96,17 @@ func join(links map[[2]string]bool, from, to []string) {
 
 // cut says whether messages from one node to another were blocked at t.
 func (n network) cut(from, to string, t time.Duration) bool {
-	for _, c := range n.cuts {
-		if t >= c.from && t <= c.to && c.links[[2]string{from, to}] {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(n.cuts, func(c cut) bool { return c.contains(t) && c.links[[2]string{from, to}] })
 }
 
 // anyCut says whether a partition was in place at t.
 func (n network) anyCut(t time.Duration) bool {
-	return slices.ContainsFunc(n.cuts, func(c cut) bool { return t >= c.from && t <= c.to })
+	return slices.ContainsFunc(n.cuts, func(c cut) bool { return c.contains(t) })
 }
 
 // stopped says whether a fault kept the node from running at t.
 func (n network) stopped(node string, t time.Duration) bool {
-	return slices.ContainsFunc(n.outages, func(o outage) bool {
-		return t >= o.from && t <= o.to && slices.Contains(o.nodes, node)
-	})
+	return slices.ContainsFunc(n.outages, func(o outage) bool { return o.contains(t) && slices.Contains(o.nodes, node) })
 }
 
 // majority says whether node can exchange messages with more than half of the members with data,
@@ -137,8 +129,7 @@ func (n network) edges() []time.Duration {
 	for _, o := range n.outages {
 		at = append(at, o.from, o.to+1)
 	}
-	slices.Sort(at)
-	return slices.Compact(at)
+	return sortedSet(at)
 }
 
 // sides groups the nodes that could communicate in both directions at t, directly or through

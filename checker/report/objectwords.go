@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -93,17 +94,11 @@ func about(ops []proofOp, key string) {
 					return a.Register == seen.Register && differs
 				})
 		})
-		if seen.Register == key {
-			register = key
-			break
-		}
-		if contradicted && seen.Kind == history.Reads {
+		if seen.Register == key || contradicted && seen.Kind == history.Reads {
 			register = seen.Register
 			break
 		}
-		if register == "" {
-			register = seen.Register
-		}
+		register = cmp.Or(register, seen.Register)
 	}
 	for i := range ops {
 		if ops[i].F == history.Txn || ops[i].F == history.FinalRead {

@@ -2,6 +2,7 @@ package report
 
 import (
 	"html/template"
+	"maps"
 	"slices"
 	"strings"
 
@@ -100,22 +101,18 @@ func parts(v checker.Verdict, p *page) []part {
 }
 
 func nodesOf(in Input) []string {
-	nodes := in.Scenario.Nodes
-	if len(nodes) == 0 {
-		nodes = in.History.Header.Nodes
+	if len(in.Scenario.Nodes) > 0 {
+		return in.Scenario.Nodes
 	}
-	if len(nodes) > 0 {
-		return nodes
+	if len(in.History.Header.Nodes) > 0 {
+		return in.History.Header.Nodes
 	}
 	seen := make(map[string]bool)
 	for _, o := range in.History.Operations {
-		if o.Node != "" && !seen[o.Node] {
-			seen[o.Node] = true
-			nodes = append(nodes, o.Node)
-		}
+		seen[o.Node] = true
 	}
-	slices.Sort(nodes)
-	return nodes
+	delete(seen, "")
+	return slices.Sorted(maps.Keys(seen))
 }
 
 // stories makes a story of the worst anomaly of each kind, and table rows of the others.

@@ -73,7 +73,7 @@ func refine(node string, s []stretch, edges []time.Duration, n network) []stretc
 
 func (n network) judge(node string, s stretch) stretch {
 	for _, o := range n.outages {
-		if s.from >= o.from && s.from <= o.to && slices.Contains(o.nodes, node) {
+		if o.contains(s.from) && slices.Contains(o.nodes, node) {
 			s.role, s.term = o.kind, 0
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"html/template"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -26,16 +27,9 @@ func (c timeline) drawRun(stories []story, data binned, st style, id, descriptio
 		r.right = 930 // leaves room for the names of the curves
 	}
 	r.axis = newAxis(interval{0, max(c.h.End, time.Millisecond)}, nil, r.left, r.right, 0)
-	body := r.body()
+	body := r.body() // it sets the height
 	out := &canvas{}
-	out.open("svg", "class", "fig "+st.id, "viewBox", fmt.Sprintf("0 0 %s %s", num(st.width), num(r.y)), "role", "img",
-		"aria-labelledby", id+"-t "+id+"-d")
-	out.open("title", "id", id+"-t")
-	out.b.WriteString("The whole run: faults, rate, latency and nodes over time")
-	out.close("title")
-	out.open("desc", "id", id+"-d")
-	out.b.WriteString(template.HTMLEscapeString(description))
-	out.close("desc")
+	out.figure(st, r.y, "img", id, "The whole run: faults, rate, latency and nodes over time", description)
 	out.b.WriteString(body)
 	out.close("svg")
 	return out.html()
@@ -76,7 +70,7 @@ func (r *runChart) ground(bottom float64) {
 	for _, t := range at {
 		grid.step("M", r.axis.x(t), r.top).step("V", bottom)
 	}
-	r.c.path("grid", grid.String())
+	r.c.path("grid", grid)
 }
 
 // faults draws the same bars as a story, on this axis.
@@ -97,7 +91,7 @@ func (r *runChart) header(text string, y float64) {
 
 func (r *runChart) rate(top, height float64) {
 	r.header("operations per second", top+4)
-	names := []struct{ class, text string }{{"ok", "ok"}, {"info", "info"}, {"fail", "fail"}}
+	names := []string{"ok", "info", "fail"}
 	top += 18
 	if r.brief {
 		r.legend(names, top-10)
@@ -108,23 +102,21 @@ func (r *runChart) rate(top, height float64) {
 	scale := height / (math.Ceil(most/step) * step)
 	for v := 0.0; v*scale <= height+0.5; v += step {
 		y := bottom - v*scale
-		r.c.path("grid", new(pen).step("M", r.left, y).step("H", r.right).String())
+		r.c.path("grid", moveTo(r.left, y).step("H", r.right))
 		r.tick(fmt.Sprintf("%g", math.Round(v*1000)/1000), y)
 	}
 	at := func(i int) float64 { // where bin i begins
 		_, to := r.data.stretch(i - 1)
 		return r.axis.x(max(0, to))
 	}
-	var below [][]float64 // heights reached so far, for each bin
-	heights := make([]float64, len(r.data.bins))
-	below = append(below, heights)
+	below := make([]float64, len(r.data.bins)) // heights reached so far, for each bin
 	for k, n := range names {
-		next := make([]float64, len(heights))
+		next := make([]float64, len(below))
 		for i, b := range r.data.bins {
-			next[i] = below[k][i] + float64([]int{b.ok, b.info, b.fail}[k])/b.seconds*scale
+			next[i] = below[i] + float64([]int{b.ok, b.info, b.fail}[k])/b.seconds*scale
 		}
-		below = append(below, next)
-		r.c.path("rate "+n.class, r.stack(below[k], next, bottom, at))
+		r.c.path("rate "+n, r.stack(below, next, bottom, at))
+		below = next
 	}
 	if !r.brief {
 		r.legendRight(names, bottom)
@@ -134,7 +126,7 @@ func (r *runChart) rate(top, height float64) {
 
 // stack is the area between two series of heights, drawn as steps. It skips bins where they are
 // equal.
-func (r *runChart) stack(low, high []float64, bottom float64, at func(int) float64) string {
+func (r *runChart) stack(low, high []float64, bottom float64, at func(int) float64) *pen {
 	p := &pen{}
 	for i := 0; i < len(high); i++ {
 		if high[i]-low[i] < 0.05 {
@@ -154,7 +146,7 @@ func (r *runChart) stack(low, high []float64, bottom float64, at func(int) float
 		p.step("Z")
 		i = j
 	}
-	return p.String()
+	return p
 }
 
 // niceStep is the smallest of 1, 2 and 5 times a power of ten that is at least v.
@@ -174,21 +166,21 @@ func (r *runChart) tick(text string, y float64) {
 	r.c.label(l)
 }
 
-func (r *runChart) legend(names []struct{ class, text string }, y float64) {
+func (r *runChart) legend(names []string, y float64) {
 	x := r.right
-	for i := len(names) - 1; i >= 0; i-- {
-		l := label{size: r.small, text: names[i].text, y: y, class: "name " + names[i].class, bold: true}
+	for _, n := range slices.Backward(names) {
+		l := label{size: r.small, text: n, y: y, class: "name " + n, bold: true}
 		l.x = x - l.width()
 		r.c.label(l)
-		r.c.rect("swatch "+names[i].class, rect{l.x - 13, y - 9, 9, 9})
+		r.c.rect("swatch "+n, rect{l.x - 13, y - 9, 9, 9})
 		x = l.x - 22
 	}
 }
 
-func (r *runChart) legendRight(names []struct{ class, text string }, bottom float64) {
+func (r *runChart) legendRight(names []string, bottom float64) {
 	for i, n := range names {
 		y := bottom - 6 - float64(i)*17
-		r.c.rect("swatch "+n.class, rect{r.right + 10, y - 9, 10, 10})
-		r.c.label(label{x: r.right + 26, y: y, size: r.font, text: n.text, class: "name " + n.class, bold: true})
+		r.c.rect("swatch "+n, rect{r.right + 10, y - 9, 10, 10})
+		r.c.label(label{x: r.right + 26, y: y, size: r.font, text: n, class: "name " + n, bold: true})
 	}
 }

@@ -7,25 +7,16 @@ import (
 	"time"
 )
 
-// curveOf is a quantile with its name.
-type curveOf struct {
-	class, text string
-	q           float64
-}
-
-func quantiles() []curveOf {
-	return []curveOf{{"p99", "p99", 0.99}, {"p95", "p95", 0.95}, {"p50", "p50", 0.5}}
-}
+// percentiles are the curves of the latency.
+var percentiles = []int{99, 95, 50}
 
 // latency draws the duration of ok operations on a log scale.
 func (r *runChart) latency(top, height float64) {
-	title := "latency of ok operations, log scale"
 	if r.brief {
-		title = "latency of ok, log"
-	}
-	r.header(title, top+4)
-	if r.brief {
-		r.legend([]struct{ class, text string }{{"p50", "p50"}, {"p95", "p95"}, {"p99", "p99"}}, top+4)
+		r.header("latency of ok, log", top+4)
+		r.legend([]string{"p50", "p95", "p99"}, top+4)
+	} else {
+		r.header("latency of ok operations, log scale", top+4)
 	}
 	top += 18
 	bottom := top + height
@@ -40,13 +31,13 @@ func (r *runChart) latency(top, height float64) {
 	}
 	for e := lo; e <= hi+0.01; e++ {
 		d := time.Duration(math.Round(math.Pow(10, e)))
-		r.c.path("grid", new(pen).step("M", r.left, place(d)).step("H", r.right).String())
+		r.c.path("grid", moveTo(r.left, place(d)).step("H", r.right))
 		r.tick(span(d), place(d))
 	}
 	var ends []float64
-	for _, q := range quantiles() {
-		d, end := r.quantileLine(q.q, place)
-		r.c.path("quantile "+q.class, d)
+	for _, p := range percentiles {
+		d, end := r.quantileLine(float64(p)/100, place)
+		r.c.path(fmt.Sprint("quantile p", p), d)
 		ends = append(ends, end)
 	}
 	if !r.brief {
@@ -65,17 +56,14 @@ func (r *runChart) decades() (lo, hi float64, any bool) {
 		high, _ := b.quantile(0.99)
 		lo, hi, any = min(lo, math.Log10(float64(low))), max(hi, math.Log10(float64(high))), true
 	}
-	lo, hi = math.Floor(lo), math.Ceil(hi)
-	if hi <= lo {
-		hi = lo + 1
-	}
-	return lo, hi, any
+	lo = math.Floor(lo)
+	return lo, max(math.Ceil(hi), lo+1), any
 }
 
 // quantileLine connects the middles of the bins. It has a gap where nothing succeeded. A single bin
 // becomes a horizontal line.
-func (r *runChart) quantileLine(q float64, place func(time.Duration) float64) (d string, end float64) {
-	p := &pen{}
+func (r *runChart) quantileLine(q float64, place func(time.Duration) float64) (p *pen, end float64) {
+	p = new(pen)
 	for i, b := range r.data.bins {
 		l, ok := b.quantile(q)
 		if !ok {
@@ -94,7 +82,7 @@ func (r *runChart) quantileLine(q float64, place func(time.Duration) float64) (d
 			p.step("M", r.axis.x(from), end).step("H", r.axis.x(to))
 		}
 	}
-	return p.String(), end
+	return p, end
 }
 
 // nameCurves writes the name of each curve at its end, without overlaps.
@@ -106,8 +94,8 @@ func (r *runChart) nameCurves(ends []float64, bottom float64) {
 		want[i] = ends[k]
 	}
 	for i, y := range spread(want, 14, bottom-106, bottom) {
-		q := quantiles()[order[i]]
-		r.c.label(label{x: r.right + 10, y: y + 4, size: r.font, text: q.text, class: "name " + q.class, bold: true})
+		text := fmt.Sprint("p", percentiles[order[i]])
+		r.c.label(label{x: r.right + 10, y: y + 4, size: r.font, text: text, class: "name " + text, bold: true})
 	}
 }
 
@@ -151,8 +139,8 @@ func (r *runChart) anomalies(bottom float64) {
 			r.c.rect("outline", rect{x0, r.top + 2, max(3, x1-x0), bottom - r.top})
 		}
 		y := r.top + 14
-		r.c.path("anomaly", new(pen).step("M", x, y+2).step("V", bottom).String())
-		r.c.path("anomalyhead", new(pen).step("M", x-5, y-6).step("h", 10).step("l", -5, 7).step("Z").String())
+		r.c.path("anomaly", moveTo(x, y+2).step("V", bottom))
+		r.c.path("anomalyhead", moveTo(x-5, y-6).step("h", 10).step("l", -5, 7).step("Z"))
 		l := label{size: r.font - 0.5, text: kindWords(s.anomaly.Name), y: y, bold: true, class: "anomalyname"}
 		if !r.brief {
 			l.text += fmt.Sprintf(" %.1f s", focusOf(s.ops).CallTime.Seconds())

@@ -87,10 +87,9 @@ func (c timeline) operationStep(s story, o proofOp) step {
 }
 
 func (c timeline) focusStep(s story, o proofOp) step {
-	var t []fragment
+	t := []fragment{{possessive(o), ""}, {o.words(), "strong old"}, {" is answered" + by(o), ""}}
 	switch {
 	case s.anomaly.Name == checker.MalformedAnswer:
-		t = []fragment{{possessive(o), ""}, {o.words(), "strong old"}, {" is answered" + by(o), ""}}
 	case o.F == history.FinalRead:
 		t = []fragment{{"At the end ", ""}, {name(o.Node) + " holds " + o.equation(), "strong old"}}
 		if state, ok := o.state(); ok && state.Applied > 0 {
@@ -100,8 +99,6 @@ func (c timeline) focusStep(s story, o proofOp) step {
 		t = []fragment{{upper(o.who()) + " ", ""}, {"finds " + name(o.key) + " empty", "strong old"}, {at(o), ""}}
 	case o.F == history.Read:
 		t = []fragment{{upper(o.who()) + " ", ""}, {"reads " + o.equation(), "strong old"}, {from(o), ""}}
-	default:
-		t = []fragment{{possessive(o), ""}, {o.words(), "strong old"}, {" is answered" + by(o), ""}}
 	}
 	if rival, ok := rivalIn(s.ops); ok && rival.Outcome == history.OK && s.anomaly.Name != checker.Fractured {
 		verb := " was acknowledged"

@@ -193,8 +193,7 @@ func (c timeline) moments(s story) (at []time.Duration, busy []interval) {
 		at = append(at, st.at)
 	}
 	at = slices.DeleteFunc(at, func(t time.Duration) bool { return !w.contains(t) })
-	slices.Sort(at)
-	return slices.Compact(at), busy
+	return sortedSet(at), busy
 }
 
 // A reader can easily follow two folds. There are more, up to five, only if the two contradicting

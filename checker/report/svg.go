@@ -24,27 +24,28 @@ func (c *canvas) open(tag string, attrs ...any) {
 func (c *canvas) close(tag string) { c.b.WriteString("</" + tag + ">") }
 
 // leaf writes an element without children.
-func (c *canvas) leaf(tag string, attrs ...any) {
+func (c *canvas) leaf(tag string, attrs ...any) { c.text(tag, "", attrs...) }
+
+// text writes an element that contains only a text.
+func (c *canvas) text(tag, text string, attrs ...any) {
 	c.open(tag, attrs...)
+	c.b.WriteString(template.HTMLEscapeString(text))
 	c.close(tag)
 }
 
-func (c *canvas) title(text string) {
-	c.open("title")
-	c.b.WriteString(template.HTMLEscapeString(text))
-	c.close("title")
+// figure opens the svg element of a drawing, with its title and description for screen readers.
+func (c *canvas) figure(st style, height float64, role, id, title, description string) {
+	c.open("svg", "class", "fig "+st.id, "viewBox", fmt.Sprintf("0 0 %s %s", num(st.width), num(height)),
+		"role", role, "aria-labelledby", id+"-t "+id+"-d")
+	c.text("title", title, "id", id+"-t")
+	c.text("desc", description, "id", id+"-d")
 }
 
 func (c *canvas) html() template.HTML { return template.HTML(c.b.String()) }
 
 func attribute(v any) string {
-	switch v := v.(type) {
-	case float64:
-		return num(v)
-	case int:
-		return strconv.Itoa(v)
-	case bool:
-		return strconv.FormatBool(v)
+	if length, is := v.(float64); is {
+		return num(length)
 	}
 	return template.HTMLEscapeString(fmt.Sprint(v))
 }
@@ -63,7 +64,7 @@ func (c *canvas) rect(class string, r rect) {
 	c.leaf("rect", "class", class, "x", r.x, "y", r.y, "width", max(0, r.w), "height", max(0, r.h))
 }
 
-func (c *canvas) path(class string, d string) { c.leaf("path", "class", class, "d", d) }
+func (c *canvas) path(class string, p *pen) { c.leaf("path", "class", class, "d", p.b.String()) }
 
 // label writes a text at its position.
 func (c *canvas) label(l label) {
@@ -77,9 +78,7 @@ func (c *canvas) label(l label) {
 	c.open("text", "class", class, "x", l.x, "y", l.y, "font-size", l.size)
 	c.b.WriteString(template.HTMLEscapeString(l.text))
 	if l.rest != "" {
-		c.open("tspan", "class", "rest")
-		c.b.WriteString(template.HTMLEscapeString(l.rest))
-		c.close("tspan")
+		c.text("tspan", l.rest, "class", "rest")
 	}
 	c.close("text")
 }
@@ -98,4 +97,14 @@ func (p *pen) step(cmd string, at ...float64) *pen {
 	return p
 }
 
-func (p *pen) String() string { return p.b.String() }
+// through adds a line from the first point through all others.
+func (p *pen) through(points [][2]float64) *pen {
+	p.step("M", points[0][:]...)
+	for _, at := range points[1:] {
+		p.step("L", at[:]...)
+	}
+	return p
+}
+
+// moveTo begins a path at a point.
+func moveTo(x, y float64) *pen { return new(pen).step("M", x, y) }

@@ -121,7 +121,7 @@ func (c timeline) broken(r *checker.Result) []brokenRow {
 	var rows []brokenRow
 	for _, w := range r.Worth {
 		if !w.Holds {
-			rows = append(rows, brokenRow{What: upper(plain(w.What)), Seen: orNothing(plain(w.Seen))})
+			rows = append(rows, brokenRow{What: upper(plain(w.What)), Seen: cmp.Or(plain(w.Seen), "nothing")})
 		}
 	}
 	for _, f := range c.h.Struck() { // other faults are among the conditions
@@ -179,8 +179,11 @@ func (c timeline) table(r *checker.Result, stories []story) opTable {
 		ops = first(c.h.Operations, func(o history.Operation) bool { return o.Outcome != history.OK })
 	default:
 		t.Title = "Operations without an answer, on undecided keys"
-		open := undecided(r)
-		ops = first(c.h.Operations, func(o history.Operation) bool { return o.Outcome == history.Info && open[o.Key] })
+		open := keysWith(r, checker.Unknown)
+		ops = first(c.h.Operations, func(o history.Operation) bool {
+			_, undecided := slices.BinarySearch(open, o.Key)
+			return o.Outcome == history.Info && undecided
+		})
 	}
 	for _, o := range ops {
 		t.Rows = append(t.Rows, newOpRow(proofOp{Operation: o, key: o.Key}))
@@ -188,25 +191,14 @@ func (c timeline) table(r *checker.Result, stories []story) opTable {
 	return t
 }
 
-func undecided(r *checker.Result) map[string]bool {
-	open := make(map[string]bool)
-	for _, c := range r.Checks {
-		for _, k := range c.Keys {
-			if k.Verdict == checker.Unknown {
-				open[k.Key] = true
-			}
-		}
-	}
-	return open
-}
-
 func first(ops []history.Operation, want func(history.Operation) bool) []history.Operation {
 	var out []history.Operation
 	for _, o := range ops {
 		if want(o) {
-			if out = append(out, o); len(out) == listed {
-				break
-			}
+			out = append(out, o)
+		}
+		if len(out) == listed {
+			break
 		}
 	}
 	return out

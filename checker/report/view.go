@@ -39,14 +39,7 @@ type storyData struct {
 	From  int64       `json:"from"`
 	To    int64       `json:"to"`
 	Focus int64       `json:"focus"` // initial position of the cursor
-	Links []linkData  `json:"links"`
-}
-
-type linkData struct {
-	From    int64    `json:"from"`
-	Cut     [][2]int `json:"cut"`
-	Stopped []int    `json:"stopped"`
-	Text    string   `json:"text"`
+	Links []linkState `json:"links"`
 }
 
 func (c timeline) view(s story, i int) (storyView, storyData) {
@@ -65,10 +58,7 @@ func (c timeline) view(s story, i int) (storyView, storyData) {
 		v.Steps = append(v.Steps, stepView{i + 1, st.when(), int64(st.at), st.text, st.focus})
 	}
 	d := storyData{ID: id, Wide: axisData(big.axis), Slim: axisData(small.axis), From: int64(s.window.from),
-		To: int64(s.window.to), Focus: int64(focus)}
-	for _, l := range c.linkStates(s.window) {
-		d.Links = append(d.Links, linkData{int64(l.From), l.Cut, l.Stopped, l.Text})
-	}
+		To: int64(s.window.to), Focus: int64(focus), Links: c.linkStates(s.window)}
 	return v, d
 }
 
@@ -98,17 +88,13 @@ func (c timeline) subtitle(s story) string {
 		text += fmt.Sprintf(", which has %d", n)
 	}
 	text += "."
-	if s.ticked() {
+	if slices.ContainsFunc(s.lanes, func(l lane) bool { return len(l.ticks) > 0 }) {
 		text += " Small ticks are other operations of the same clients."
 	}
 	if len(s.folds) > 0 {
 		text += " Quiet times are left out where the drawing is torn."
 	}
 	return text
-}
-
-func (s story) ticked() bool {
-	return slices.ContainsFunc(s.lanes, func(l lane) bool { return len(l.ticks) > 0 })
 }
 
 // describe summarizes the drawing in one sentence for screen readers.
@@ -165,9 +151,7 @@ func (c timeline) matrix(l linkState, id string) template.HTML {
 	v := &canvas{}
 	v.open("svg", "class", "matrix", "viewBox", fmt.Sprintf("0 0 %s %s", num(left+side+8), num(top+side+2)), "width",
 		left+side+8, "role", "img", "aria-labelledby", id+"-m")
-	v.open("title", "id", id+"-m")
-	v.b.WriteString("Links between nodes: rows send, columns receive; a cross is a cut link")
-	v.close("title")
+	v.text("title", "Links between nodes: rows send, columns receive; a cross is a cut link", "id", id+"-m")
 	for i, node := range c.net.nodes {
 		at := float64(i) * (cell + gap)
 		v.label(label{x: 0, y: top + at + cell/2 + 4, size: 12, text: fit(name(node), 12, left-6, false), class: "row"})
@@ -185,10 +169,9 @@ func (c timeline) matrix(l linkState, id string) template.HTML {
 				class += " cut"
 			}
 			v.open("g", "class", class, "data-link", fmt.Sprintf("%d-%d", i, j))
-			v.title(fmt.Sprintf("%s to %s", name(node), name(c.net.nodes[j])))
+			v.text("title", fmt.Sprintf("%s to %s", name(node), name(c.net.nodes[j])))
 			v.leaf("rect", "x", x, "y", y, "width", cell, "height", cell, "rx", 3)
-			v.path("", new(pen).step("M", x+8, y+8).step("l", cell-16, cell-16).step("m", 0, -(cell-16)).step("l", -(cell-16),
-				cell-16).String())
+			v.path("", moveTo(x+8, y+8).step("l", cell-16, cell-16).step("m", 0, -(cell-16)).step("l", -(cell-16), cell-16))
 			v.close("g")
 		}
 	}

@@ -35,11 +35,9 @@ func (c timeline) whole(stories []story) wholeView {
 			"Shaded: a fault was active. " +
 			"Operations count at their end. One without an answer (info) may or may not have happened, and has no latency.",
 	}
-	for i, f := range c.h.Struck() {
-		if i == maxRows {
-			v.MoreFaults = len(c.h.Struck()) - i
-			break
-		}
+	struck := c.h.Struck()
+	v.MoreFaults = max(0, len(struck)-maxRows)
+	for _, f := range struck[:min(len(struck), maxRows)] {
 		v.Faults = append(v.Faults, newFaultRow(f))
 	}
 	exits := c.exits()
@@ -49,7 +47,8 @@ func (c timeline) whole(stories []story) wholeView {
 
 func newFaultRow(f history.FaultLife) faultRow {
 	row := faultRow{Kind: upper(plain(f.F)), What: struckWords(f), State: "unproved", When: instant(f.Start) + " on"}
-	if row.Nanos = int64(f.Start); f.Healed >= 0 {
+	row.Nanos = int64(f.Start)
+	if f.Healed >= 0 {
 		row.When = instant(f.Start) + " to " + instant(f.Healed)
 	}
 	if f.Bit != nil {
