@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/checker/internal/proofs"
 	"schism/history"
 )
 
@@ -61,7 +62,7 @@ func (b Bank) Check(_ context.Context, h *history.History) checker.Check {
 		}
 		reads++
 		if err := banks[op.Key].addRead(op); err != nil {
-			unclear = append(unclear, fmt.Sprintf("client %v's read (event %d): %v", op.Process, op.Call, err))
+			unclear = append(unclear, showReadWithEvent(op)+": "+err.Error())
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(banks)) {
@@ -165,16 +166,11 @@ func (b *bank) judge() (found []checker.Anomaly, why string) {
 
 // overdrawn returns the first read that shows a negative balance.
 func (b *bank) overdrawn() []checker.Anomaly {
-	var all []bankRead
-	for _, s := range b.reads {
-		if s.negative.Amount < 0 {
-			all = append(all, s)
-		}
-	}
+	all := slices.DeleteFunc(slices.Clone(b.reads), func(s bankRead) bool { return s.negative.Amount >= 0 })
 	if len(all) == 0 {
 		return nil
 	}
-	a := b.anomaly(checker.NegativeBalance, all[0])
+	a := proofs.Anomaly(b.h, checker.NegativeBalance, b.key, all[0].op, all[0].op)
 	a.Message = fmt.Sprintf("Negative balance: %s shows %d in account %s%s.", showReadWithTime(all[0].op),
 		all[0].negative.Amount, checker.ShowKey(all[0].negative.Account),
 		andOthers(len(all), len(b.reads), "show a negative balance"))
@@ -206,9 +202,7 @@ func (b *bank) contradiction(reads []bankRead) (checker.Anomaly, bool) {
 			other = s
 		}
 	}
-	a := b.anomaly(checker.GSingle, off)
-	a.Ops = []int64{off.op.Call, other.op.Call}
-	slices.Sort(a.Ops)
+	a := proofs.Anomaly(b.h, checker.GSingle, b.key, off.op, off.op, other.op)
 	a.Message = fmt.Sprintf("Read skew (G-single): %s shows a total of %d, although %s shows %d, and transfers "+
 		"never change the total%s.",
 		showReadWithTime(off.op), off.total, showReadWithTime(other.op), usual,
@@ -225,17 +219,13 @@ func (b *bank) judgeByInitial() (found []checker.Anomaly, why string) {
 		return nil, "the initial balances: " + err.Error()
 	}
 	total, accounts := first.reads[0].total, first.reads[0].accounts
-	var off []bankRead
-	for _, s := range b.reads {
-		if s.total != total || s.accounts != accounts {
-			off = append(off, s)
-		}
-	}
+	right := func(s bankRead) bool { return s.total == total && s.accounts == accounts }
+	off := slices.DeleteFunc(slices.Clone(b.reads), right)
 	if len(off) == 0 {
 		return nil, ""
 	}
 	s := off[0]
-	a := b.anomaly(checker.GSingle, s)
+	a := proofs.Anomaly(b.h, checker.GSingle, b.key, s.op, s.op)
 	more := andOthers(len(off), len(b.reads), "contradict the initial balances")
 	if s.accounts != accounts {
 		a.Message = fmt.Sprintf("Read skew (G-single): %s shows the accounts %s, although the bank has the accounts "+
@@ -262,11 +252,6 @@ func (b *bank) showsUnknownAccount(s bankRead) bool {
 		_, there := b.h.Header.Initial.Keys[one.Account]
 		return !there && !one.Nil
 	})
-}
-
-func (b *bank) anomaly(name string, s bankRead) checker.Anomaly {
-	return checker.Anomaly{Name: name, Key: b.key, Ops: []int64{s.op.Call}, Focus: s.op.Call,
-		Faults: checker.FaultsAt(b.h, s.op)}
 }
 
 // matchingTransfer describes a transfer of exactly the missing or surplus amount that ran during
@@ -313,6 +298,5 @@ func showReadWithEvent(op *history.Operation) string {
 
 // showReadWithTime returns "client 3's read by n2 at 1.200 s".
 func showReadWithTime(op *history.Operation) string {
-	return strings.TrimSpace(fmt.Sprintf("client %v's read%s at %s", op.Process, checker.ShowPlace("by", op),
-		checker.ShowTime(op.ReturnTime)))
+	return fmt.Sprintf("client %v's read%s", op.Process, proofs.Answer("by", op))
 }

@@ -22,13 +22,13 @@ const (
 // the verdict is unknown.
 func checkWithin(
 	ctx context.Context, h *history.History, l checker.Limits, i Isolation,
-	judge func(context.Context, *checker.Check) error,
+	judge func(context.Context, *history.History, *checker.Check) error,
 ) checker.Check {
 	started := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(l.Time, defaultTime))
 	defer cancel()
 	c := checker.Check{Name: i.name(), Figures: map[string]float64{"operations": float64(len(h.Operations))}}
-	if err := judge(ctx, &c); err != nil {
+	if err := judge(ctx, h, &c); err != nil {
 		c.Verdict, c.Message = checker.Unknown, "The transactions could not be judged: "+err.Error()+"."
 	}
 	c.Figures["seconds"] = math.Round(time.Since(started).Seconds()*1e3) / 1e3
@@ -57,19 +57,19 @@ func (r *record) conclude(l Level, found []checker.Anomaly, undecided string) (c
 		checker.ShowCount(len(r.ops), "transaction"), checker.ShowCount(len(r.keys), "key"))
 }
 
-// explainUndecided says how many keys are undecided, and why the first one is. The format of gets
-// both numbers and begins the sentence. The result is empty if all keys are decided.
-func (r *record) explainUndecided(l Level, of string, why func(key int) string) string {
+// explainUndecided says of how many lists the order is unknown, and why that of the first one is.
+// It is empty if all orders are known.
+func (ls *lists) explainUndecided() string {
 	n, first := 0, ""
-	for k := range r.keys {
-		if w := why(k); w != "" {
+	for _, l := range ls.keys {
+		if l.undecided != "" {
 			n++
-			first = cmp.Or(first, w)
+			first = cmp.Or(first, l.undecided)
 		}
 	}
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf(of+", and the others do not violate %s. Reason: %s.", checker.ShowCount(n, "key"),
-		len(r.keys), l.Isolation, first)
+	return fmt.Sprintf("The order of %s of %d is unknown, and the others do not violate %s. Reason: %s.",
+		checker.ShowCount(n, "key"), len(ls.keys), ls.level.Isolation, first)
 }

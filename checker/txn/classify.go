@@ -36,14 +36,8 @@ type classifier struct {
 // worst returns the worst forbidden cycle in a part of a graph, or nil if there is none. A cycle
 // that needs the order of a client or of real time counts only if there is none without it.
 func (c *classifier) worst(g *graph) *cycle {
-	orders := []kindSet{0}
-	switch c.level.Order {
-	case SessionOrder:
-		orders = append(orders, setOf(session))
-	case RealTime:
-		orders = append(orders, setOf(realTime))
-	}
-	for _, order := range orders {
+	orders := []kindSet{0, c.level.edgeKinds() & setOf(session, realTime)}
+	for _, order := range slices.Compact(orders) {
 		all := order | setOf(ww, wr, rw)
 		if len(nodesOnCycle(g, all, false)) == 0 {
 			continue

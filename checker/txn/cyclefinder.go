@@ -1,5 +1,7 @@
 package txn
 
+import "slices"
+
 // antiDependencies says how many rw a cycle may have.
 type antiDependencies uint8
 
@@ -150,8 +152,6 @@ func (w *cycleFinder) path(start, at int32, k kind) []hop {
 		b := w.cameBy[at]
 		at, k = b.node, b.kind
 	}
-	for i, j := 0, len(all)-1; i < j; i, j = i+1, j-1 {
-		all[i], all[j] = all[j], all[i]
-	}
+	slices.Reverse(all)
 	return all
 }

@@ -48,6 +48,13 @@ func (f *findings) merge(o *findings) {
 	}
 }
 
+// addKey adds all findings on one key.
+func (f *findings) addKey(found keyFindings) {
+	for _, one := range found {
+		f.add(one)
+	}
+}
+
 // keyFindings collects the first finding of each name on one key.
 type keyFindings []finding
 

@@ -68,6 +68,16 @@ func newGraph(txns, nodes int, parts ...[]edge) *graph {
 	return g
 }
 
+// graphOf builds the graph of a record, with an auxiliary node for each key, and with real time if
+// the level keeps it.
+func (r *record) graphOf(l Level, committed []bool, edges [][]edge) *graph {
+	g := newGraph(len(r.ops), len(r.ops)+len(r.keys), edges...)
+	if l.Order == RealTime {
+		g.after, g.committed = invokedAfter(r), committed
+	}
+	return g
+}
+
 // invokedAfter finds, for each acknowledged transaction, the first one that was invoked after its
 // answer. A transaction overlaps with few others, so the search begins close to it.
 func invokedAfter(r *record) []int32 {

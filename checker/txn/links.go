@@ -62,36 +62,40 @@ func (r *record) precedesOwnWrites(s int32) bool {
 	return true
 }
 
-func (ls *lists) links(from, to int32) []link {
-	all := ls.timeLinks(from, to)
-	for a := ls.firstStep[from]; a < ls.firstStep[from+1]; a++ {
-		for b := ls.firstStep[to]; b < ls.firstStep[to+1]; b++ {
-			if ls.steps[a].key != ls.steps[b].key {
+// linksBy returns the links that follow from the times of two transactions, and from each pair of
+// their steps on the same key.
+func (r *record) linksBy(from, to int32, ofSteps func(a, b int32) (k kind, witness int32, is bool)) []link {
+	all := r.timeLinks(from, to)
+	for a := r.firstStep[from]; a < r.firstStep[from+1]; a++ {
+		for b := r.firstStep[to]; b < r.firstStep[to+1]; b++ {
+			if r.steps[a].key != r.steps[b].key {
 				continue
 			}
-			if k, is := ls.link(a, b); is {
-				all = append(all, link{k, from, to, a, b, none})
+			if k, witness, is := ofSteps(a, b); is {
+				all = append(all, link{k, from, to, a, b, witness})
 			}
 		}
 	}
 	return all
 }
 
-func (ls *lists) link(a, b int32) (kind, bool) {
+func (ls *lists) links(from, to int32) []link { return ls.linksBy(from, to, ls.link) }
+
+func (ls *lists) link(a, b int32) (k kind, witness int32, is bool) {
 	l := &ls.keys[ls.steps[a].key]
 	p, q := ls.place[a], ls.place[b]
 	readsA, readsB := ls.steps[a].action == reads, ls.steps[b].action == reads
 	switch {
 	case l.undecided != "" || l.contradictory || readsA && !ls.precedesOwnWrites(a) || readsB && !ls.precedesOwnWrites(b):
-		return 0, false
+		return 0, none, false
 	case !readsA && !readsB:
-		return ww, p != unseen && (q == unseen || p < q)
+		return ww, none, p != unseen && (q == unseen || p < q)
 	case readsB && !readsA:
-		return wr, p != unseen && p < q
+		return wr, none, p != unseen && p < q
 	case readsA && !readsB:
-		return rw, q == unseen || p <= q
+		return rw, none, q == unseen || p <= q
 	}
-	return 0, false
+	return 0, none, false
 }
 
 // witnesses returns the other transactions that are needed to prove a link. The order of two

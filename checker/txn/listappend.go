@@ -58,8 +58,7 @@ func (c ListAppend) Name() string { return c.Isolation.name() }
 
 // Check judges the whole history.
 func (c ListAppend) Check(ctx context.Context, h *history.History) checker.Check {
-	return checkWithin(ctx, h, c.Limits, c.Isolation,
-		func(ctx context.Context, into *checker.Check) error { return c.judge(ctx, h, into) })
+	return checkWithin(ctx, h, c.Limits, c.Isolation, c.judge)
 }
 
 func (c ListAppend) judge(ctx context.Context, h *history.History, check *checker.Check) error {
@@ -79,9 +78,8 @@ func (c ListAppend) judge(ctx context.Context, h *history.History, check *checke
 		return fmt.Errorf("out of time before the search for cycles: %w", ctx.Err())
 	}
 	check.Figures["dependencies"] = float64(len(g.out))
-	t := listReporter{ls, h}
 	for _, name := range slices.Sorted(maps.Keys(found.first)) {
-		check.Anomalies = append(check.Anomalies, t.anomaly(found.first[name], found.keys[name]))
+		check.Anomalies = append(check.Anomalies, ls.anomaly(h, found.first[name], found.keys[name]))
 	}
 	cycles := newWorstCycles(level)
 	allowed := cycles.search(g, ls)
@@ -128,16 +126,5 @@ func (ls *lists) dependencies() (*graph, findings) {
 	if ls.level.Order == SessionOrder {
 		edges = append(edges, sessionEdges(ls.record, ls.committed))
 	}
-	g := newGraph(len(ls.ops), len(ls.ops)+len(ls.keys), edges...)
-	if ls.level.Order == RealTime {
-		g.after, g.committed = invokedAfter(ls.record), ls.committed
-	}
-	return g, found
-}
-
-// explainUndecided says why the order of some lists is unknown. It is empty if all orders are
-// known.
-func (ls *lists) explainUndecided() string {
-	return ls.record.explainUndecided(ls.level, "The order of %s of %d is unknown",
-		func(k int) string { return ls.keys[k].undecided })
+	return ls.graphOf(ls.level, ls.committed, edges), found
 }

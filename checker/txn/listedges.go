@@ -67,9 +67,7 @@ func (d *listEdges) addKey(k int32) {
 	if d.level.Forbidden(checker.GSingle) {
 		d.addUnreadAppends(k)
 	}
-	for _, one := range found {
-		d.findings.add(one)
-	}
+	d.findings.addKey(found)
 }
 
 // addTransaction adds the edges of one transaction on one key.
@@ -84,7 +82,7 @@ func (d *listEdges) addTransaction(l *list, t int32, steps []int32, found *keyFi
 				d.unread = append(d.unread, t)
 			}
 			if done == 1 && first != none {
-				d.addUpdate(l, t, first, found)
+				d.addUpdate(first, found)
 			}
 			continue
 		}
@@ -154,7 +152,7 @@ func (d *listEdges) addRead(l *list, t, s int32, found *keyFindings) {
 
 // addUpdate records that a transaction read a version and appended to it. If two transactions did
 // this with the same version, one update is lost.
-func (d *listEdges) addUpdate(l *list, t, first int32, found *keyFindings) {
+func (d *listEdges) addUpdate(first int32, found *keyFindings) {
 	if !d.level.Forbidden(checker.LostUpdate) {
 		return
 	}

@@ -101,9 +101,7 @@ func (r *orderFinder) findImpossibleElements(k int32) {
 			r.table.addImpossibleValue(k, s, v[from:to], r.level, &found)
 		})
 	}
-	for _, one := range found {
-		r.findings.add(one)
-	}
+	r.findings.addKey(found)
 }
 
 // longest returns the read with the longest text.

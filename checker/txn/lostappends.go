@@ -168,35 +168,35 @@ func (r *orderFinder) lossBetween(k int32, a, b parsedRead, from int, shown map[
 }
 
 // describeLoss describes a lost append.
-func (l *listReporter) describeLoss(f finding) (others []int32, message, proof string) {
-	writer, after, witness := l.steps[f.other].txn, f.loss.after, f.loss.witness
-	others = append(l.writersOf(f.differing), writer)
-	message = fmt.Sprintf("%s %s", l.nameTxn(writer), l.did(f.other))
-	if l.ok(writer) {
-		message += " and was acknowledged at " + checker.ShowTime(l.ops[writer].ReturnTime)
+func (ls *lists) describeLoss(f finding) (others []int32, message, proof string) {
+	writer, after, witness := ls.steps[f.other].txn, f.loss.after, f.loss.witness
+	others = append(ls.writersOf(f.differing), writer)
+	message = fmt.Sprintf("%s %s", ls.nameTxn(writer), ls.did(f.other))
+	if ls.ok(writer) {
+		message += " and was acknowledged at " + checker.ShowTime(ls.ops[writer].ReturnTime)
 	}
 	acknowledged := "acknowledged"
-	if l.level.Order == SessionOrder {
+	if ls.level.Order == SessionOrder {
 		acknowledged += " to the same client"
 	}
 	proof = "a read shows every append that was " + acknowledged + " before it began"
 	if witness != none {
-		others = append(others, l.steps[witness].txn)
-		seen := l.op(witness)
+		others = append(others, ls.steps[witness].txn)
+		seen := ls.op(witness)
 		message += fmt.Sprintf(", and client %v read it at %s", seen.Process, checker.ShowTime(seen.CallTime))
 		proof = "a list only grows at its end, so of two reads the shorter one must be a prefix of the longer one"
 	}
-	message += fmt.Sprintf(", but %s, without %s", l.describeRead(f.focus), l.show(f.other))
+	message += fmt.Sprintf(", but %s, without %s", ls.describeRead(f.focus), ls.show(f.other))
 	if after != none {
-		others = append(others, l.steps[after].txn)
-		message += fmt.Sprintf(", although it had gone on to %s", l.show(after))
+		others = append(others, ls.steps[after].txn)
+		message += fmt.Sprintf(", although it had gone on to %s", ls.show(after))
 		if witness == none {
 			proof = "a list that shows an element shows every append that was " + acknowledged + " before that one began"
 		}
 	}
 	message += ", and no later read showed it"
 	if f.loss.count > 1 {
-		message += fmt.Sprintf("; %d appends to %s are lost", f.loss.count, l.keyOf(f.other))
+		message += fmt.Sprintf("; %d appends to %s are lost", f.loss.count, ls.keyOf(f.other))
 	}
 	return others, message, proof
 }

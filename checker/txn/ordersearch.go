@@ -64,7 +64,7 @@ func (s *orderSearch) addRuleFor(b brokenRule) (contradiction *clause) {
 		return s.forbidOverlap(b.writer, b.other)
 	}
 	var any []literal
-	if s.keys[s.steps[b.read].key].recurs {
+	if s.recurs[s.steps[b.read].key] {
 		choices, contradiction := s.choicesFor(b.read)
 		if contradiction != nil || b.other == none {
 			return contradiction
@@ -181,12 +181,12 @@ func (v *ruleChecker) checkRead(s int32) {
 		return
 	}
 	is := func(w int32) bool {
-		return slices.Contains(sources, w) || v.keys[k].recurs && bytes.Equal(v.value(w), v.value(s))
+		return slices.Contains(sources, w) || v.recurs[k] && bytes.Equal(v.value(w), v.value(s))
 	}
 	if n > 0 && is(v.written[n-1]) || n == 0 && slices.Contains(sources, initial) {
 		return
 	}
-	if v.keys[k].recurs {
+	if v.recurs[k] {
 		v.broken = append(v.broken, brokenRule{read: s, other: none})
 	}
 	for i, from := range sources {

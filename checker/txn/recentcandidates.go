@@ -14,7 +14,7 @@ import (
 func (rs *registers) recentCandidates() map[int32][]int32 {
 	recent := make(map[int32][]int32, len(rs.candidates))
 	for k := range int32(len(rs.keys)) {
-		if rs.keys[k].recurs {
+		if rs.recurs[k] {
 			rs.addRecent(k, recent)
 		}
 	}

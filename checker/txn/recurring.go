@@ -11,7 +11,7 @@ import (
 // possibleSources returns the steps that may have written the value that an external read shows. It
 // may include initial.
 func (rs *registers) possibleSources(read int32) []int32 {
-	if rs.keys[rs.steps[read].key].recurs {
+	if rs.recurs[rs.steps[read].key] {
 		return rs.candidates[read]
 	}
 	return rs.source[read : read+1]

@@ -73,8 +73,7 @@ func (rs *registers) version(s int32) int32 {
 // write is the next version. So there is rw to it from all other readers of the version; ww would
 // only repeat wr. All readers of the initial value come before every write.
 func (f *registerEdges) addKey(k int32, orders []writeOrder) {
-	reg := &f.keys[k]
-	if reg.recurs || !f.level.Forbidden(checker.G1c) {
+	if f.recurs[k] || !f.level.Forbidden(checker.G1c) {
 		return
 	}
 	f.collectSteps(k)
@@ -127,9 +126,7 @@ func (f *registerEdges) addUpdates(k int32) {
 			found.add(finding{name: checker.LostUpdate, key: k, focus: s, other: f.findRead(other, f.source[s])})
 		}
 	}
-	for _, one := range found {
-		f.findings.add(one)
-	}
+	f.findings.addKey(found)
 	for _, v := range f.writers { // addInitialReads covers the initial value
 		t, known := f.successor[v]
 		if !known {

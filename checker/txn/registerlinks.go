@@ -2,20 +2,7 @@ package txn
 
 import "schism/checker"
 
-func (rs *registers) links(from, to int32) []link {
-	all := rs.timeLinks(from, to)
-	for a := rs.firstStep[from]; a < rs.firstStep[from+1]; a++ {
-		for b := rs.firstStep[to]; b < rs.firstStep[to+1]; b++ {
-			if k := rs.steps[a].key; k != rs.steps[b].key || rs.keys[k].recurs {
-				continue
-			}
-			if k, by, is := rs.link(a, b); is {
-				all = append(all, link{k, from, to, a, b, by})
-			}
-		}
-	}
-	return all
-}
+func (rs *registers) links(from, to int32) []link { return rs.linksBy(from, to, rs.link) }
 
 // link reports whether step a comes before step b, for which reason, and which third transaction
 // proves it.
@@ -23,6 +10,7 @@ func (rs *registers) link(a, b int32) (k kind, by int32, is bool) {
 	from, to := rs.steps[a].txn, rs.steps[b].txn
 	readsA, readsB := rs.steps[a].action == reads, rs.steps[b].action == reads
 	switch {
+	case rs.recurs[rs.steps[a].key]:
 	case readsA && !rs.isExternal(a) || readsB && !rs.isExternal(b):
 	case readsB && !readsA:
 		return wr, none, rs.source[b] == a
@@ -74,7 +62,7 @@ func (rs *registers) sawVersion(t, step, v int32) bool {
 // sawWriteOf reports whether a transaction read any value that the writer wrote.
 func (rs *registers) sawWriteOf(t, writer int32) bool {
 	for s := rs.firstStep[t]; s < rs.firstStep[t+1]; s++ {
-		if k := rs.steps[s].key; rs.steps[s].action == reads && rs.ok(t) && !rs.keys[k].recurs && rs.isExternal(s) &&
+		if k := rs.steps[s].key; rs.steps[s].action == reads && rs.ok(t) && !rs.recurs[k] && rs.isExternal(s) &&
 			rs.version(s) == writer {
 			return true
 		}
@@ -95,7 +83,7 @@ func (rs *registers) witnesses(l link) []int32 {
 func (rs *registers) commitWitness(t int32) []int32 {
 	for s := rs.firstStep[t]; s < rs.firstStep[t+1] && !rs.ok(t); s++ {
 		k := rs.steps[s].key
-		if rs.steps[s].action == reads || rs.keys[k].recurs {
+		if rs.steps[s].action == reads || rs.recurs[k] {
 			continue
 		}
 		for _, r := range rs.stepsOn(k) {

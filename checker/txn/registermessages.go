@@ -20,7 +20,7 @@ func (rs *registers) anomaly(h *history.History, f finding, keys int) checker.An
 	if f.detail == readsDiffer {
 		others = append(others, rs.writerOfVersion(f.other)...)
 	}
-	a := newAnomaly(h, f.name, rs.record.keys[f.key], rs.steps[f.focus].txn, others...)
+	a := newAnomaly(h, f.name, rs.keys[f.key], rs.steps[f.focus].txn, others...)
 	a.Message = checker.KindOf(f.name).Title + ": " + message + "."
 	a.Proof, a.Extent = proof+".", checker.OnKeys(keys, len(rs.keys))
 	return a

@@ -21,7 +21,7 @@ type registers struct {
 	candidates   map[int32][]int32
 	intermediate []bool // by step: its transaction writes the same register again
 	committed    []bool // by transaction: its writes took effect
-	keys         []register
+	recurs       []bool // by key: a value was written twice, or is also the initial value
 }
 
 // Special values of source.
@@ -29,11 +29,6 @@ const (
 	initial   = none     // the value from before all writes
 	unwritten = none - 1 // a value that no transaction can have written
 )
-
-// register is one key.
-type register struct {
-	recurs bool // a value was written twice, or is also the initial value
-}
 
 // sourceFinder finds the source of each read, one register at a time.
 type sourceFinder struct {
@@ -51,7 +46,7 @@ type sourceFinder struct {
 func newRegisters(r *record, level Level) (*registers, findings) {
 	rs := &registers{
 		record: r, level: level, source: make([]int32, len(r.steps)), candidates: make(map[int32][]int32),
-		intermediate: make([]bool, len(r.steps)), committed: make([]bool, len(r.ops)), keys: make([]register, len(r.keys)),
+		intermediate: make([]bool, len(r.steps)), committed: make([]bool, len(r.ops)), recurs: make([]bool, len(r.keys)),
 	}
 	spans := r.spans(len(r.keys), 1)
 	finders := make([]sourceFinder, len(spans))
@@ -78,14 +73,14 @@ func newRegisters(r *record, level Level) (*registers, findings) {
 
 func (r *sourceFinder) addKey(k int32) {
 	all := r.stepsOn(k)
-	r.initialValue = r.initial.Of(r.record.keys[k])
+	r.initialValue = r.initial.Of(r.keys[k])
 	r.written = slices.DeleteFunc(append(r.written[:0], all...), func(s int32) bool { return r.steps[s].action == reads })
 	duplicate := r.table.fill(r.written, r.intermediate)
 	failed := func(s int32) bool { return r.op(s).Outcome == history.Fail }
 	initialWriter := r.table.writerOf(r.initialValue)
 	if duplicate != nil || initialWriter != none && !failed(initialWriter) ||
 		!r.level.Forbidden(checker.G1a) && slices.ContainsFunc(r.written, failed) { // reads may show failed writes too
-		r.keys[k].recurs = true
+		r.recurs[k] = true
 		r.sortByValue()
 	}
 	var found keyFindings
@@ -95,15 +90,13 @@ func (r *sourceFinder) addKey(k int32) {
 		}
 		switch {
 		case !r.ok(t):
-		case r.keys[k].recurs:
+		case r.recurs[k]:
 			r.checkRecurring(k, all[from:to], &found)
 		default:
 			r.checkTransaction(k, t, all[from:to], &found)
 		}
 	}
-	for _, one := range found {
-		r.findings.add(one)
-	}
+	r.findings.addKey(found)
 }
 
 // checkTransaction finds the source of each read of one transaction. After its own write, a

@@ -15,7 +15,7 @@ func (rs *registers) replays(e *events, order []int32) bool {
 		p.everCommitted = make(map[version]bool)
 	}
 	for k := range p.values {
-		p.values[k] = string(rs.initial.Of(rs.record.keys[k]))
+		p.values[k] = string(rs.initial.Of(rs.keys[k]))
 		if p.everCommitted != nil {
 			p.everCommitted[version{int32(k), p.values[k]}] = true
 		}

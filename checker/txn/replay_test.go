@@ -14,7 +14,7 @@ func TestReplay_WrongOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	rs, _ := newRegisters(r, Serializable.Level())
-	e := newEvents(rs.level, rs.graph(nil))
+	e := newEvents(rs.level, rs.graphOf(rs.level, rs.committed, nil))
 	if writer, reader := e.commit(0), e.commit(1); !rs.replays(e, []int32{writer, reader}) ||
 		rs.replays(e, []int32{reader, writer}) {
 		t.Error("the writer must come before the reader")

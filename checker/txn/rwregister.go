@@ -49,8 +49,7 @@ func (c RWRegister) Name() string { return c.Isolation.name() }
 
 // Check judges the whole history.
 func (c RWRegister) Check(ctx context.Context, h *history.History) checker.Check {
-	return checkWithin(ctx, h, c.Limits, c.Isolation,
-		func(ctx context.Context, into *checker.Check) error { return c.judge(ctx, h, into) })
+	return checkWithin(ctx, h, c.Limits, c.Isolation, c.judge)
 }
 
 func (c RWRegister) judge(ctx context.Context, h *history.History, check *checker.Check) error {
@@ -66,11 +65,11 @@ func (c RWRegister) judge(ctx context.Context, h *history.History, check *checke
 	for _, name := range slices.Sorted(maps.Keys(found.first)) {
 		check.Anomalies = append(check.Anomalies, rs.anomaly(h, found.first[name], found.keys[name]))
 	}
-	g := rs.graph(edges)
+	g := rs.graphOf(level, rs.committed, edges)
 	check.Figures["dependencies"] = float64(len(g.out))
 	check.Anomalies = append(check.Anomalies, rs.cycles(h, g)...)
 	edges = append(edges, secondary)
-	g = rs.graph(edges)
+	g = rs.graphOf(level, rs.committed, edges)
 	if len(check.Anomalies) == 0 && len(secondary) > 0 {
 		check.Anomalies = rs.cycles(h, g)
 	}
@@ -128,14 +127,6 @@ func (rs *registers) cycles(h *history.History, g *graph) []checker.Anomaly {
 	return c.anomalies(h, rs.record, rs)
 }
 
-func (rs *registers) graph(edges [][]edge) *graph {
-	g := newGraph(len(rs.ops), len(rs.ops)+len(rs.keys), edges...)
-	if rs.level.Order == RealTime {
-		g.after, g.committed = invokedAfter(rs.record), rs.committed
-	}
-	return g
-}
-
 // decideOrder looks for an order of the transactions. Most systems keep more order than the level
 // promises, and the more order is given, the faster one is found. So it first looks for an order
 // that also respects real time, then for one that respects the order of each client.
@@ -145,7 +136,8 @@ func (rs *registers) decideOrder(
 	if rs.level.Order != RealTime && rs.hasOrder(ctx, rs.withRealTime(g)) {
 		return nil, ""
 	}
-	if rs.level.Order == NoOrder && rs.hasOrder(ctx, rs.graph(append(edges, sessionEdges(rs.record, rs.committed)))) {
+	if rs.level.Order == NoOrder &&
+		rs.hasOrder(ctx, rs.graphOf(rs.level, rs.committed, append(edges, sessionEdges(rs.record, rs.committed)))) {
 		return nil, ""
 	}
 	o, why, err := rs.findOrder(ctx, g)

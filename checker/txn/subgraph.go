@@ -11,8 +11,6 @@ type extractor struct {
 	local []int32 // by node: its number in the new graph, plus one
 }
 
-func newExtractor(g *graph) *extractor { return &extractor{graph: g, local: make([]int32, g.nodes())} }
-
 // extract returns the graph of some nodes and the edges between them.
 func (c *extractor) extract(nodes []int32) *graph {
 	slices.Sort(nodes)
@@ -51,7 +49,7 @@ func cyclicParts(g *graph, kinds kindSet) []*graph {
 	s := tarjan{graph: g, kinds: kinds}
 	s.components(func(found []int32) bool {
 		if c == nil {
-			c = newExtractor(g)
+			c = &extractor{graph: g, local: make([]int32, g.nodes())}
 		}
 		var nodes []int32
 		for _, x := range found {

@@ -90,10 +90,8 @@ func (t *table) fill(writers []int32, intermediate []bool) (duplicate *[2]int32)
 		case before == none || t.r.op(s).Outcome == history.Fail:
 		case t.r.op(before).Outcome == history.Fail:
 			t.replace(s)
-		default:
-			if duplicate == nil {
-				duplicate = &[2]int32{before, s}
-			}
+		case duplicate == nil:
+			duplicate = &[2]int32{before, s}
 		}
 	}
 	return duplicate

@@ -37,13 +37,13 @@ func (rs *registers) inferWriteOrders() (edges []edge, orders map[int32][]writeO
 
 func (rs *registers) inferFrom(t int32, edges []edge, orders []writeOrder) ([]edge, []writeOrder) {
 	for a := rs.firstStep[t]; a < rs.firstStep[t+1]; a++ {
-		if rs.steps[a].action != reads || rs.keys[rs.steps[a].key].recurs || !rs.isExternal(a) || rs.version(a) == none {
+		if rs.steps[a].action != reads || rs.recurs[rs.steps[a].key] || !rs.isExternal(a) || rs.version(a) == none {
 			continue
 		}
 		w := rs.version(a)
 		for b := rs.firstStep[t]; b < rs.firstStep[t+1]; b++ {
 			k := rs.steps[b].key
-			if k == rs.steps[a].key || rs.keys[k].recurs || !rs.writesTo(w, k) {
+			if k == rs.steps[a].key || rs.recurs[k] || !rs.writesTo(w, k) {
 				continue
 			}
 			switch {
