@@ -9,6 +9,7 @@ package checker
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"schism/history"
@@ -47,14 +48,12 @@ func Compose(verdicts ...Verdict) Verdict {
 	if len(verdicts) == 0 {
 		return Unknown
 	}
-	rank := map[Verdict]int{Valid: 0, Vacuous: 1, Unknown: 2, Invalid: 3}
-	worst := Valid
-	for _, v := range verdicts {
-		if rank[v] > rank[worst] {
-			worst = v
+	for _, worst := range []Verdict{Invalid, Unknown, Vacuous} {
+		if slices.Contains(verdicts, worst) {
+			return worst
 		}
 	}
-	return worst
+	return Valid
 }
 
 // Anomaly is one broken promise and its proof.

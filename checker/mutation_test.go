@@ -49,7 +49,7 @@ var nearLinear = []struct {
 	{"session", "list.go", "Golden|Undecided|AgreesWithBruteForce", nil},
 	{"staleness", "measure.go", "Golden|Undecided|AgreesWithBruteForce", nil},
 	{"staleness", "list.go", "Golden|Undecided|AgreesWithBruteForce", nil},
-	{"staleness", "staleness.go", "Golden|Undecided|AgreesWithBruteForce", []string{"take", "add", "exceeded"}},
+	{"staleness", "staleness.go", "Golden|Undecided|AgreesWithBruteForce", []string{"add", "exceeded"}},
 	{"txn", "lists.go", "Golden|Check|AgreesWithBruteForce", []string{"addKey", "findImpossibleElements", "longest",
 		"orderByLongest", "mayBeCommitted", "placeReads", "misplacedOwnAppend", "noteSeen", "newLists"}},
 	{"txn", "comparereads.go", "Golden|Check|AgreesWithBruteForce", nil},
@@ -98,10 +98,9 @@ var nearLinear = []struct {
 // equivalent has the mutants that no test can notice, and the reason: the verdict does not depend
 // on the comparison.
 var equivalent = map[string]string{
-	"counter.go Counter: o.kind == counterAdd again again":       "it only chooses the message",
-	"queue.go addDequeue: len(f.Ops) > 1":                        "it only chooses the message",
-	"queuemissing.go lostBy: lost > 1":                           "it only chooses the message",
-	"transactions.go decideAsTransactions: other.Name == f.Name": "it only chooses the message",
+	"counter.go Counter: o.kind == counterAdd again again": "it only chooses the message",
+	"queue.go addDequeue: len(f.Ops) > 1":                  "it only chooses the message",
+	"queuemissing.go lostBy: lost > 1":                     "it only chooses the message",
 
 	"lists.go longest: len(v) > len(r.value(longest))": "a shorter list begins none of the longer ones, and all are " +
 		"taken apart",

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"schism/checker"
 	"schism/history"
@@ -80,17 +81,11 @@ type Findings []*Finding
 func (all *Findings) Add(name, proof string, message func() string, focus *history.Operation,
 	others ...*history.Operation,
 ) {
-	for _, f := range *all {
-		if f.Name == name {
-			return
-		}
+	if slices.ContainsFunc(*all, func(f *Finding) bool { return f.Name == name }) {
+		return
 	}
 	f := &Finding{Name: name, Focus: focus, Ops: []*history.Operation{focus}, Message: message(), Proof: proof}
-	for _, o := range others {
-		if o != nil {
-			f.Ops = append(f.Ops, o)
-		}
-	}
+	f.Ops = slices.DeleteFunc(append(f.Ops, others...), func(o *history.Operation) bool { return o == nil })
 	*all = append(*all, f)
 }
 

@@ -157,10 +157,7 @@ func newSchedule(k *key) *schedule {
 			adds++
 		}
 	}
-	c.lastRead, c.lastReadOp = make([]int64, adds+1), make([]int32, adds+1)
-	for v := range c.lastRead {
-		c.lastRead[v], c.lastReadOp[v] = -1, none
-	}
+	c.lastRead, c.lastReadOp = slices.Repeat([]int64{-1}, adds+1), slices.Repeat([]int32{none}, adds+1)
 	for i := range k.ops {
 		o := &k.ops[i]
 		if o.kind != counterRead || o.n > int64(adds) || o.n < 0 {

@@ -50,13 +50,11 @@ func checkEndOfCounter(of *key, found []*finding) []*finding {
 		return found
 	}
 	found = k.withLostForGood(found)
-	if slices.ContainsFunc(found, isLoss) {
+	if hasName(found, checker.LostWrite) {
 		return found // the reads show which adds are gone
 	}
 	return append(withoutStale(found), k.lostAdds(highest, least))
 }
-
-func isLoss(f *finding) bool { return f.Name == checker.LostWrite }
 
 // withLostForGood turns a read that shows too little into a lost write, if the counter never makes
 // up for it: no later read counts all acknowledged adds, and the last one certainly misses some.
@@ -142,13 +140,7 @@ func (k counterKey) lasting(all, low []*op, afterAdds bool) bool {
 
 // withoutStale removes stale reads: the lost write explains them.
 func withoutStale(found []*finding) []*finding {
-	var rest []*finding
-	for _, f := range found {
-		if f.Name != checker.StaleRead {
-			rest = append(rest, f)
-		}
-	}
-	return rest
+	return slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return f.Name == checker.StaleRead })
 }
 
 func (k counterKey) tooMuchAtEnd(s nodes.State, n, most int64) *finding {

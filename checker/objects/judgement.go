@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"runtime"
+	"slices"
 
 	"github.com/anishathalye/porcupine"
 
@@ -14,6 +15,11 @@ import (
 
 // finding is one anomaly of one key.
 type finding = engine.Finding
+
+// hasName reports whether one of the findings has the name.
+func hasName(found []*finding, name string) bool {
+	return slices.ContainsFunc(found, func(f *finding) bool { return f.Name == name })
+}
 
 // judgement is the state of the decision about one key.
 type judgement struct {

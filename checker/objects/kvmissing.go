@@ -20,7 +20,7 @@ const (
 	maxComparisons = 2_000_000
 )
 
-// refuteKV comparisons for a get that does not show a text that was written before it began.
+// refuteKV looks for a get that does not show a text that was written before it began.
 //
 // Theorem: a get shows the text of the last put and what was appended to it. So this put is one of
 // its sources: the puts that were called before the get returned, and whose text begins that of the

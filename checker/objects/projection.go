@@ -37,7 +37,7 @@ func refuteByRegister(ctx context.Context, of *key) []*finding {
 	limits := checker.Limits{Time: min(projectTime, max(search.UntilEnd(ctx), time.Millisecond)), Jobs: 1, Once: true}
 	var found []*finding
 	for _, a := range (register.Checker{Limits: limits}).Check(ctx, p.alone).Anomalies {
-		if !slices.ContainsFunc(found, func(f *finding) bool { return f.Name == a.Name }) {
+		if !hasName(found, a.Name) {
 			found = append(found, k.ofRegister(a))
 		}
 	}

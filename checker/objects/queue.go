@@ -140,10 +140,8 @@ func decideQueue(k *key, ordered bool) (reasons []*finding, whole bool) {
 
 // newQueueValues finds the operations of each value in a queue whose values are enqueued once each.
 func newQueueValues(k *key) *queueValues {
-	q := &queueValues{key: k, enqueue: make([]int32, len(k.texts)), dequeue: make([]int32, len(k.texts))}
-	for v := range q.enqueue {
-		q.enqueue[v], q.dequeue[v] = none, none
-	}
+	nones := slices.Repeat([]int32{none}, len(k.texts))
+	q := &queueValues{key: k, enqueue: nones, dequeue: slices.Clone(nones)}
 	for i := range k.ops {
 		switch o := &k.ops[i]; {
 		case o.kind == queueEnqueue:
@@ -159,22 +157,15 @@ func newQueueValues(k *key) *queueValues {
 // queue that delivers a value twice may also lose another one.
 func (q *queueValues) violations(ordered bool) []*finding {
 	found := q.takeOut()
-	if lost := q.lost(); lost != nil {
-		found = append(found, lost)
-	}
-	var reordered *finding
+	found = append(found, q.lost())
 	if ordered {
-		reordered = q.outOfOrder()
+		reordered := q.outOfOrder()
 		if reordered == nil {
 			reordered = q.overtakenByMany()
 		}
+		found = append(found, reordered)
 	}
-	for _, wrong := range []*finding{reordered, q.falselyEmpty()} {
-		if wrong != nil {
-			found = append(found, wrong)
-		}
-	}
-	return found
+	return slices.DeleteFunc(append(found, q.falselyEmpty()), func(f *finding) bool { return f == nil })
 }
 
 // takeOut finds the first dequeue of each value. It returns the dequeues that are impossible, at
@@ -187,7 +178,7 @@ func (q *queueValues) takeOut() (found []*finding) {
 			continue
 		}
 		wrong := q.addDequeue(int32(i), o)
-		if wrong != nil && !slices.ContainsFunc(found, func(f *finding) bool { return f.Name == wrong.Name }) {
+		if wrong != nil && !hasName(found, wrong.Name) {
 			found = append(found, wrong)
 		}
 		if q.dequeue[o.value] == none {
@@ -269,15 +260,12 @@ func (q *queueValues) falselyEmpty() *finding {
 		}
 	}
 	slices.SortFunc(there, func(a, b int32) int { return cmp.Compare(q.presentFrom(a), q.presentFrom(b)) })
-	var empty []int32
-	for i := range k.ops {
-		if k.ops[i].kind == queueEmpty {
-			empty = append(empty, int32(i)) // in the order of the calls
-		}
-	}
 	next, start := 0, 0
-	end := int64(none) // the end of the covered interval, which begins with the value at start
-	for _, e := range empty {
+	end := int64(none)                 // the end of the covered interval, which begins with the value at start
+	for e := range int32(len(k.ops)) { // in the order of the calls
+		if k.ops[e].kind != queueEmpty {
+			continue
+		}
 		for ; next < len(there) && q.presentFrom(there[next]) < max(end, k.ops[e].call); next++ {
 			if q.presentFrom(there[next]) > end {
 				start = next

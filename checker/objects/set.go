@@ -96,10 +96,7 @@ func (k setKey) showSet(list []int32) string {
 
 // observedInSet reports whether a read showed the element.
 func observedInSet(_ *key, unknown *op, among []op) bool {
-	return slices.ContainsFunc(among, func(o op) bool {
-		_, shown := slices.BinarySearch(o.list, unknown.value)
-		return o.kind == setRead && shown
-	})
+	return slices.ContainsFunc(among, func(o op) bool { return o.kind == setRead && o.shows(unknown.value) })
 }
 
 // stepSet keeps the elements sorted, so that equal sets have equal texts.
@@ -180,12 +177,9 @@ type layers struct {
 }
 
 func newLayers(k *key) *layers {
-	l := &layers{key: setKey{k}, writer: make([]int32, len(k.texts)), layer: make([]int32, len(k.texts)),
-		lastSeen: make([]int64, len(k.texts))}
-	l.acked = make([]int32, len(k.texts))
-	for v := range l.writer {
-		l.writer[v], l.acked[v], l.lastSeen[v] = none, none, none
-	}
+	n := len(k.texts)
+	l := &layers{key: setKey{k}, writer: slices.Repeat([]int32{none}, n), acked: slices.Repeat([]int32{none}, n),
+		layer: make([]int32, n), lastSeen: slices.Repeat([]int64{none}, n)}
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == setAdd {
 			l.acked[o.value] = l.key.earlier(l.acked[o.value], int32(i))

@@ -91,10 +91,7 @@ type elementReads struct {
 
 // setFull returns the anomalies of a set, at most one of each name.
 func (k setKey) setFull(figures map[string]float64) []*finding {
-	lives := make([]elementReads, len(k.texts))
-	for v := range lives {
-		lives[v].add = none
-	}
+	lives := slices.Repeat([]elementReads{{add: none}}, len(k.texts))
 	for i := range k.ops {
 		if o := &k.ops[i]; o.kind == setAdd {
 			l := &lives[o.value]

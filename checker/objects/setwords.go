@@ -154,16 +154,11 @@ func (l *layers) withLoss(first *finding) []*finding {
 // that the read misses.
 func (l *layers) missing() (w violations) {
 	k := l.key
-	var adds []int32
-	for _, w := range l.acked {
-		if w != none {
-			adds = append(adds, w)
-		}
-	}
+	adds := slices.DeleteFunc(slices.Clone(l.acked), func(add int32) bool { return add == none })
 	slices.SortFunc(adds, func(a, b int32) int { return cmp.Compare(k.ops[a].ret, k.ops[b].ret) })
 	for _, r := range l.reads {
 		for _, add := range adds { // the first missing one, so at most one more than the read shows
-			if _, shown := slices.BinarySearch(k.ops[r].list, k.ops[add].value); !shown {
+			if !k.ops[r].shows(k.ops[add].value) {
 				w.compare(k, r, add, none)
 				break
 			}
@@ -220,9 +215,6 @@ func (k *key) neverAdded(by *history.Operation, did string, v int32) *finding {
 // cannot be there, or that are missing.
 func checkFinalSet(of *key, found []*finding) []*finding {
 	k := setKey{of}
-	has := func(name string) bool {
-		return slices.ContainsFunc(found, func(f *finding) bool { return f.Name == name })
-	}
 	may := make(map[int32]bool)
 	for i := range k.ops {
 		if k.ops[i].kind == setAdd {
@@ -236,17 +228,17 @@ func checkFinalSet(of *key, found []*finding) []*finding {
 			return found // the key holds another kind of value: the reads have reported it
 		}
 		did := fmt.Sprintf("at the end %s held %s = %s", s.Node, checker.ShowKey(k.name), k.showSet(list))
-		if twice != none && !has(checker.DuplicateApply) {
+		if twice != none && !hasName(found, checker.DuplicateApply) {
 			found = append(found, k.shownTwice(s.Op, did, twice))
 		}
 		for _, v := range list {
 			held[v] = true
-			if !may[v] && !has(checker.DirtyRead) {
+			if !may[v] && !hasName(found, checker.DirtyRead) {
 				found = append(found, k.neverAdded(s.Op, did, v))
 			}
 		}
 	}
-	if !k.final.Majority || has(checker.LostWrite) {
+	if !k.final.Majority || hasName(found, checker.LostWrite) {
 		return found
 	}
 	return k.notHeld(held, found)

@@ -48,8 +48,7 @@ func decideAsTransactions(ctx context.Context, l checker.Limits, of *key) (check
 		return checker.Invalid, found // an anomaly of a single register is the simplest explanation
 	}
 	for _, a := range check.Anomalies {
-		f := k.ofTransactions(a)
-		if !slices.ContainsFunc(found, func(other *finding) bool { return other.Name == f.Name }) {
+		if f := k.ofTransactions(a); !hasName(found, f.Name) {
 			found = append(found, f)
 		}
 	}

@@ -188,7 +188,7 @@ func (k *key) clearest(all []stale) stale {
 	if plain := slices.DeleteFunc(slices.Clone(all), func(s stale) bool { return !s.plain }); len(plain) > 0 {
 		all = plain
 	}
-	return checker.Clearest(all, func(s stale) time.Duration { return k.outdatedFor(s) })
+	return checker.Clearest(all, k.outdatedFor)
 }
 
 // nearer replaces the newer write by the last one that is clearly older than the read. It began

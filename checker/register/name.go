@@ -2,12 +2,17 @@ package register
 
 import "schism/checker"
 
-// toFinding turns a conflict into a finding.
+// toFinding turns a conflict into a finding. It is only used if no single stale value explains the
+// anomaly better. If the zones found the conflict, the chains may give it a better name.
 func (j *judgement) toFinding(c *conflict) *finding {
-	if j.chains != nil {
-		return j.chains.toFinding(c)
+	f := &finding{name: checker.NonLinearizable, key: j.key, ops: c.ops, focus: c.focus, with: c.with, kind: c.kind}
+	if j.chains != nil && f.kind == endedTooEarly {
+		j.chains.focusOnRead(f)
 	}
-	return &finding{name: checker.NonLinearizable, key: j.key, ops: c.ops, focus: c.focus, with: c.with, kind: c.kind}
+	if j.chains != nil && f.kind == zonesOverlap && f.with != none {
+		j.chains.nameOldValue(f)
+	}
+	return f
 }
 
 // cameBack names a conflict that tooFewWrites found. If one acknowledged write is enough to prove
@@ -20,19 +25,6 @@ func (k *key) cameBack(c *conflict) *finding {
 		if f.name = checker.StaleRead; k.ops[c.focus].kind == cas {
 			f.name, f.stale = checker.LostWrite, &stale{}
 		}
-	}
-	return f
-}
-
-// toFinding names a conflict that the zones found. It is only used if no single stale value
-// explains the anomaly better.
-func (s *valueChains) toFinding(c *conflict) *finding {
-	f := &finding{name: checker.NonLinearizable, key: s.key, ops: c.ops, focus: c.focus, with: c.with, kind: c.kind}
-	if f.kind == endedTooEarly {
-		s.focusOnRead(f)
-	}
-	if f.kind == zonesOverlap && f.with != none {
-		s.nameOldValue(f)
 	}
 	return f
 }

@@ -3,6 +3,7 @@ package register
 import (
 	"fmt"
 	"math"
+	"slices"
 	"sort"
 
 	"schism/checker/search"
@@ -114,7 +115,7 @@ func newSplitter(name string, first history.Value) *splitter {
 	return &splitter{
 		first: first,
 		key: &key{
-			name: name, unique: true, exact: true, decidableUntil: never,
+			name: name, exact: true, decidableUntil: never,
 			failed: make(map[int32]int32), ids: map[string]int32{string(first): initial},
 		},
 		written: []uint8{initial: 1}, // it is there from the start, so any write of it is the second one
@@ -205,11 +206,7 @@ func (s *splitter) id(v history.Value) int32 {
 
 func (s *splitter) finish() {
 	s.values = len(s.written)
-	for _, times := range s.written {
-		if times > 1 {
-			s.unique = false
-		}
-	}
+	s.unique = slices.Max(s.written) <= 1
 }
 
 // beginning returns the first n operations as they were known by the event now, which is the call

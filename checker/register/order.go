@@ -8,8 +8,9 @@ import (
 // it. It contains each answered operation and the unanswered ones that took effect.
 func (f *frontier) order(start position) []int32 {
 	var path []*taken // backwards
+	onPath := make(map[int32]bool)
 	for t := f.states[0].last; t != nil; t = t.previous {
-		path = append(path, t)
+		path, onPath[t.op] = append(path, t), true
 	}
 	unanswered := make(map[change][]int32)
 	for i := range f.ops {
@@ -17,14 +18,10 @@ func (f *frontier) order(start position) []int32 {
 			unanswered[o.change()] = append(unanswered[o.change()], int32(i))
 		}
 	}
-	onPath := make(map[int32]bool)
-	for _, t := range path {
-		onPath[t.op] = true
-	}
 
 	// The other operations take effect as soon as they fit and leave no trace.
 	f.move(start)
-	r := replay{frontier: f, onPath: onPath, value: initial}
+	r := replay{frontier: f, onPath: onPath, value: initial, done: make(map[int32]bool)}
 	for ; f.next < len(f.events); f.next++ {
 		e := f.events[f.next]
 		for ; len(path) > 0 && path[len(path)-1].event == f.next; path = path[:len(path)-1] {
@@ -65,9 +62,6 @@ type replay struct {
 }
 
 func (r *replay) put(at int32) {
-	if r.done == nil {
-		r.done = make(map[int32]bool)
-	}
 	if !r.done[at] {
 		r.done[at] = true
 		r.order = append(r.order, at)

@@ -76,8 +76,7 @@ func (s *orderSearch) Continue(one *search.Problem, until time.Time) (hopeful bo
 
 // calledBy returns how many operations of the key were called by an event.
 func (s *orderSearch) calledBy(event int) int {
-	at := s.events[event].at
-	return sort.Search(len(s.key.ops), func(i int) bool { return s.key.ops[i].call > at })
+	return s.key.calledAfter(s.events[event].at)
 }
 
 // decide searches until a time. Later calls continue the search.

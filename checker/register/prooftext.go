@@ -2,6 +2,7 @@ package register
 
 import (
 	"fmt"
+	"slices"
 
 	"schism/checker"
 	"schism/history"
@@ -43,43 +44,38 @@ func (f *finding) list() string {
 	this := ""
 	for _, at := range f.ops {
 		o := f.key.source(at)
-		v, _ := f.key.shownValue(at)
 		switch {
 		case at == f.focus:
 			this = "this " + o.F
 		case f.key.ops[at].kind == write:
 			writes = append(writes, checker.ShowValue(o.Input))
 		case f.key.ops[at].kind == read:
-			reads = append(reads, v)
+			reads = append(reads, f.key.shownValue(at))
 		default:
 			links = append(links, f.key.casText(at))
 		}
 	}
-	var parts []string
-	parts = appendPart(parts, "write", "of", writes)
-	parts = append(parts, links...)
-	parts = appendPart(parts, "read", "of", reads)
-	return checker.ShowList(append(parts, this))
+	return checker.ShowList(slices.Concat(ofValues("write", writes), links, ofValues("read", reads), []string{this}))
 }
 
 func (k *key) casText(at int32) string {
 	from, to, _ := history.SplitPair(k.source(at).Input) // split has checked the input
 	switch k.ops[at].kind {
 	case mismatch:
-		v, _ := k.shownValue(at)
-		return "the cas that found " + v
+		return "the cas that found " + k.shownValue(at)
 	case notFrom:
 		return "the cas that did not find " + checker.ShowValue(from)
 	}
 	return "the cas from " + checker.ShowValue(from) + " to " + checker.ShowValue(to)
 }
 
-func appendPart(parts []string, noun, of string, values []string) []string {
+// ofValues returns "the writes of 12 and 19", or nothing if there are no values.
+func ofValues(noun string, values []string) []string {
 	switch len(values) {
 	case 0:
-		return parts
+		return nil
 	case 1:
-		return append(parts, fmt.Sprintf("the %s %s %s", noun, of, values[0]))
+		return []string{"the " + noun + " of " + values[0]}
 	}
-	return append(parts, fmt.Sprintf("the %ss %s %s", noun, of, checker.ShowList(values)))
+	return []string{"the " + noun + "s of " + checker.ShowList(values)}
 }

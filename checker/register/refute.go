@@ -1,6 +1,10 @@
 package register
 
-import "schism/checker"
+import (
+	"slices"
+
+	"schism/checker"
+)
 
 // refute searches a key that zones cannot decide for an answer that is wrong in every order: a
 // value that no client had asked to write by then, a cas that failed although it found the value
@@ -33,10 +37,7 @@ func (k *key) refute() *conflict {
 
 // firstWriters returns, by value, the first operation that may have created it, or none.
 func (k *key) firstWriters() []int32 {
-	first := make([]int32, k.values)
-	for v := range first {
-		first[v] = none
-	}
+	first := slices.Repeat([]int32{none}, k.values)
 	for i := range k.ops {
 		if o := &k.ops[i]; o.createsValue() && first[o.to] == none {
 			first[o.to] = int32(i)

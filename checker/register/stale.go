@@ -21,10 +21,7 @@ func (k *key) ages(s *valueChains) []int64 {
 		}
 		return ages
 	}
-	ages := make([]int64, k.values)
-	for v := range ages {
-		ages[v] = -1
-	}
+	ages := slices.Repeat([]int64{-1}, k.values)
 	written := make([]bool, k.values)
 	written[initial] = true
 	for i := range k.ops {

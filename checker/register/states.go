@@ -59,9 +59,7 @@ func (f *frontier) covers(a, b *state) bool {
 		need := int32(0)
 		for _, kind := range kinds {
 			more := f.left(a, kind) - f.left(b, kind)
-			if f.kinds[kind].from == none {
-				need -= more
-			} else if more < 0 {
+			if f.kinds[kind].from == none || more < 0 {
 				need -= more
 			}
 		}

@@ -80,10 +80,7 @@ func (k *key) soleWriters() []int32 {
 // firstObserved returns, by value, the earliest return of an operation that certainly observed it.
 func (k *key) firstObserved() []int64 {
 	writer := k.soleWriters()
-	earliest := make([]int64, k.values)
-	for v := range earliest {
-		earliest[v] = never
-	}
+	earliest := slices.Repeat([]int64{never}, k.values)
 	var moved []int32
 	see := func(v int32, ret int64) {
 		if ret < earliest[v] {

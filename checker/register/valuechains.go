@@ -39,10 +39,7 @@ func newValueChains(k *key) *valueChains {
 	s := &valueChains{key: k}
 	for _, column := range []*[]int32{&s.writer, &s.replacedBy, &s.firstRead, &s.lastRead, &s.provenBy, &s.root, &s.depth,
 		&s.goneAfter} {
-		*column = make([]int32, k.values)
-		for v := range *column {
-			(*column)[v] = none
-		}
+		*column = slices.Repeat([]int32{none}, k.values)
 	}
 	s.provenAt = make([]int64, k.values)
 	s.observe()
@@ -86,11 +83,7 @@ func (s *valueChains) observe() {
 			continue
 		}
 		certain[v] = true
-		w := s.writer[v]
-		if w == none || !ops[w].unknown() {
-			continue
-		}
-		if ops[w].kind == cas {
+		if w := s.writer[v]; w != none && ops[w].unknown() && ops[w].kind == cas {
 			s.addReplacement(ops[w].from, w)
 			seen = append(seen, ops[w].from)
 		}

@@ -47,7 +47,7 @@ func (f *finding) toEngine() *engine.Finding {
 // showAnswer returns "client 7 read x = 12 from n1 at 20.381 s".
 func (k *key) showAnswer(at int32) string {
 	o := k.source(at)
-	v, _ := k.shownValue(at)
+	v := k.shownValue(at)
 	switch k.ops[at].kind {
 	case write:
 		return fmt.Sprintf("client %v wrote %s = %s%s", o.Process, k.name, checker.ShowValue(o.Input), proofs.Call("at", o))
@@ -62,18 +62,18 @@ func (k *key) showAnswer(at int32) string {
 }
 
 // shownValue returns the text of the value that an operation saw.
-func (k *key) shownValue(at int32) (string, bool) {
+func (k *key) shownValue(at int32) string {
 	o := k.source(at)
 	switch k.ops[at].kind {
 	case read:
-		return checker.ShowValue(o.Output), true
+		return checker.ShowValue(o.Output)
 	case mismatch:
-		return checker.ShowValue(o.Found()), true
+		return checker.ShowValue(o.Found())
 	case cas:
 		from, _, _ := history.SplitPair(o.Input)
-		return checker.ShowValue(from), true
+		return checker.ShowValue(from)
 	}
-	return "", false
+	return ""
 }
 
 // whyOlder says that the value of the focus is older than the newer write, if the two writes
@@ -87,8 +87,7 @@ func (f *finding) whyOlder() string {
 	if !k.unique || !slices.ContainsFunc(f.ops, overlaps) {
 		return ""
 	}
-	v, _ := k.shownValue(f.focus)
-	return ", and the only write of " + v + " had taken effect before that one"
+	return ", and the only write of " + k.shownValue(f.focus) + " had taken effect before that one"
 }
 
 // showComeback returns "x = 1 was read, replaced, and came back: ", and the operations for that.
@@ -98,13 +97,13 @@ func (f *finding) showComeback() string {
 	for _, at := range slices.Compact([]int32{f.back.seen, f.back.replaced, f.back.again}) {
 		steps = append(steps, k.showAnswer(at))
 	}
-	v, _ := k.shownValue(f.focus)
+	v := k.shownValue(f.focus)
 	return fmt.Sprintf("%s = %s was read, replaced, and came back: %s", k.name, v, strings.Join(steps, ", then "))
 }
 
 func (f *finding) hadSeen() string {
 	o := f.key.source(f.with)
-	v, _ := f.key.shownValue(f.with)
+	v := f.key.shownValue(f.with)
 	return fmt.Sprintf("client %v had seen the newer %s = %s%s, %s", o.Process, f.key.name, v, checker.ShowPlace("at", o),
 		proofs.Earlier(o, f.key.source(f.focus)))
 }
@@ -157,12 +156,11 @@ func (f *finding) otherMessage() string {
 	case f.back != nil:
 		return f.showComeback()
 	case f.kind == casContradictsItself:
-		v, _ := k.shownValue(f.focus)
+		v := k.shownValue(f.focus)
 		return fmt.Sprintf("client %v's cas of %s failed because it was not %s, and found %s", focus.Process, k.name, v, v)
 	case f.kind == replacedTwice:
-		from, _ := k.shownValue(f.focus)
 		return fmt.Sprintf("%s and %s both took effect, although %s had been %s only once by then",
-			checker.ShowWrite(k.source(f.with)), checker.ShowWrite(focus), k.name, from)
+			checker.ShowWrite(k.source(f.with)), checker.ShowWrite(focus), k.name, k.shownValue(f.focus))
 	case f.kind == casCycle:
 		return fmt.Sprintf("each of %d cas of %s needed the value that another of them wrote, and none could be the first",
 			len(f.ops), k.name)
@@ -188,7 +186,7 @@ func (f *finding) otherMessage() string {
 // whyNotBack says why the value that the focus saw cannot have come back.
 func (f *finding) whyNotBack() string {
 	k := f.key
-	v, _ := k.shownValue(f.focus)
+	v := k.shownValue(f.focus)
 	if f.times == 1 {
 		return fmt.Sprintf(", although %s, and no write of %s can have taken effect in between", k.showAnswer(f.with), v)
 	}
@@ -206,7 +204,7 @@ func (f *finding) whyUnwritten() string {
 		if k.ops[at].kind != cas || slices.ContainsFunc(k.ops, func(o op) bool { return o.writes() && o.to == from }) {
 			continue
 		}
-		v, _ := k.shownValue(at)
+		v := k.shownValue(at)
 		if at == f.focus {
 			return ", although no client had written " + v + " by then"
 		}
@@ -218,13 +216,10 @@ func (f *finding) whyUnwritten() string {
 
 // showOperation describes any operation.
 func (k *key) showOperation(at int32) string {
-	if k.ops[at].kind == write || k.ops[at].unknown() {
-		o := k.source(at)
-		return fmt.Sprintf("%s%s was called at %s", checker.ShowWrite(o), checker.ShowPlace("to", o),
-			checker.ShowTime(o.CallTime))
-	}
-	if k.ops[at].kind == notFrom {
-		o := k.source(at)
+	switch o := k.source(at); {
+	case k.ops[at].kind == write || k.ops[at].unknown():
+		return checker.ShowWrite(o) + checker.ShowPlace("to", o) + " was called at " + checker.ShowTime(o.CallTime)
+	case k.ops[at].kind == notFrom:
 		return fmt.Sprintf("%s%s failed at %s because the value did not match", checker.ShowWrite(o),
 			checker.ShowPlace("at", o), checker.ShowTime(o.CallTime))
 	}

@@ -171,34 +171,15 @@ func (l *list) checkRead(s *state, v *view) {
 		}
 	}
 	kept := s.views[:0]
-	lost := false
 	for _, before := range s.views {
-		text, gone := firstLost(v, before)
-		if gone {
-			kept = append(kept, before)
-			if !lost {
+		if text, gone := missingBefore(v, before, len(v.Values)); gone {
+			if len(kept) == 0 {
 				l.report(checker.MonotonicReads, v, before.Op, text)
 			}
-			lost = true
+			kept = append(kept, before)
 		}
 	}
 	s.views = append(kept, v)
-}
-
-// firstLost returns the first value of before that is missing in v.
-func firstLost(v, before *view) (text string, lacks bool) {
-	if v.Prefix && before.Prefix {
-		if len(before.Values) <= len(v.Values) {
-			return "", false
-		}
-		return before.Values[len(v.Values)], true
-	}
-	for _, text := range before.Values {
-		if _, ok := v.Index(text); !ok {
-			return text, true
-		}
-	}
-	return "", false
 }
 
 // checkOrder checks a list against the sessions that appended its values.

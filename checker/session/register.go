@@ -39,7 +39,6 @@ type register struct {
 	at       map[history.Process]place
 	misses   []miss
 	found    []*finding
-	problem  string
 }
 
 // registers decides a key with unique written values. Version a is older than b if one session
@@ -68,8 +67,8 @@ type register struct {
 // of a register, and in the order of a list.
 func registers(ctx context.Context, k *checker.Key) ([]*finding, string) {
 	r := &register{key: k, versions: map[string]int32{string(k.Initial): 0}, at: make(map[history.Process]place)}
-	if r.assignVersions(); r.problem != "" {
-		return nil, r.problem
+	if problem := r.assignVersions(); problem != "" {
+		return nil, problem
 	}
 	r.order.grow(len(r.versions))
 	for i, m := range moments(k.Ops) {
@@ -90,23 +89,22 @@ func registers(ctx context.Context, k *checker.Key) ([]*finding, string) {
 
 // assignVersions gives every value a version, in the order of the calls. It reports values that are
 // written twice, because their versions are indistinguishable.
-func (r *register) assignVersions() {
+func (r *register) assignVersions() (problem string) {
 	for _, o := range r.key.Ops {
 		v, writes, err := checker.Written(o)
 		if err != nil {
-			r.problem = err.Error()
-			return
+			return err.Error()
 		}
 		if !writes || o.Outcome == history.Fail {
 			continue
 		}
 		text := history.Text(v)
 		if _, twice := r.versions[text]; twice {
-			r.problem = checker.ShowRepeated(r.key, o, v)
-			return
+			return checker.ShowRepeated(r.key, o, v)
 		}
 		r.versions[text] = int32(len(r.versions))
 	}
+	return ""
 }
 
 // call adds the statements about a write. A read can see it from now on.

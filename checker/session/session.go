@@ -37,8 +37,7 @@ func (c Sessions) Check(ctx context.Context, h *history.History) checker.Check {
 	started := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Limits.Time, engine.DefaultTime))
 	defer cancel()
-	check := checker.Check{Name: c.Name(), Figures: map[string]float64{}}
-	var verdicts []checker.Verdict
+	check := checker.Check{Name: c.Name(), Verdict: checker.Valid, Figures: map[string]float64{}}
 	for _, k := range checker.Keys(h) {
 		judge := registers
 		if c.Lists {
@@ -57,9 +56,8 @@ func (c Sessions) Check(ctx context.Context, h *history.History) checker.Check {
 		}
 		check.Anomalies = append(check.Anomalies, anomalies(h, k, found)...)
 		check.Keys = append(check.Keys, one)
-		verdicts = append(verdicts, one.Verdict)
+		check.Verdict = checker.Compose(check.Verdict, one.Verdict)
 	}
-	check.Verdict = checker.Compose(append(verdicts, checker.Valid)...)
 	check.Message = summary(check)
 	check.Figures["keys"] = float64(len(check.Keys))
 	check.Figures["seconds"] = math.Round(time.Since(started).Seconds()*1e3) / 1e3
@@ -96,13 +94,9 @@ func anomalies(h *history.History, k *checker.Key, found []*finding) []checker.A
 
 func summary(c checker.Check) string {
 	var invalid []string
-	unknown := 0
 	for _, k := range c.Keys {
-		switch k.Verdict {
-		case checker.Invalid:
+		if k.Verdict == checker.Invalid {
 			invalid = append(invalid, checker.ShowKey(k.Key))
-		case checker.Unknown:
-			unknown++
 		}
 	}
 	switch {
@@ -111,7 +105,7 @@ func summary(c checker.Check) string {
 	case len(invalid) > 0:
 		return fmt.Sprintf("On %d of %d keys a client did not see its own session in order: %s.", len(invalid), len(c.Keys),
 			checker.ShowKeys(invalid))
-	case unknown > 0:
+	case c.Verdict == checker.Unknown:
 		return checker.ShowUndecided(c.Keys, "On the others every session kept its order")
 	}
 	return "On every key, each client saw its earlier reads and writes, and its writes in their order."

@@ -80,8 +80,9 @@ func (l *timeline) measure(ctx context.Context) (m measured, problem string) {
 		}
 		missed := l.writes[first[from]].op
 		// The clocks may show the opposite order.
-		m.take(staleRead{seen: r, missed: missed, time: max(r.op.CallTime-missed.ReturnTime, 0),
-			versions: n - acked.below(from)})
+		stale := &staleRead{seen: r, missed: missed, time: max(r.op.CallTime-missed.ReturnTime, 0),
+			versions: n - acked.below(from)}
+		m.add(measured{stale: 1, latest: stale, oldest: stale})
 	}
 	return m, ""
 }

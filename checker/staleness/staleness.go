@@ -44,8 +44,7 @@ func (c Checker) Check(ctx context.Context, h *history.History) checker.Check {
 	started := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.Bounds.Time, engine.DefaultTime))
 	defer cancel()
-	check := checker.Check{Name: c.Name(), Figures: make(map[string]float64)}
-	verdicts := []checker.Verdict{checker.Valid}
+	check := checker.Check{Name: c.Name(), Verdict: checker.Valid, Figures: make(map[string]float64)}
 	var all measured
 	for _, k := range checker.Keys(h) {
 		m, problem := measure(ctx, k, c.Lists)
@@ -59,9 +58,8 @@ func (c Checker) Check(ctx context.Context, h *history.History) checker.Check {
 		}
 		all.add(m)
 		check.Keys = append(check.Keys, one)
-		verdicts = append(verdicts, one.Verdict)
+		check.Verdict = checker.Compose(check.Verdict, one.Verdict)
 	}
-	check.Verdict = checker.Compose(verdicts...)
 	check.Message = c.sentence(check, all)
 	check.Figures["reads"], check.Figures["stale_reads"] = float64(all.reads), float64(all.stale)
 	if all.latest != nil {
@@ -84,16 +82,6 @@ type staleRead struct {
 	missed   *history.Operation // the newer write that was acknowledged first
 	time     time.Duration
 	versions int
-}
-
-func (m *measured) take(l staleRead) {
-	m.stale++
-	if m.latest == nil || l.time > m.latest.time {
-		m.latest = &l
-	}
-	if m.oldest == nil || l.versions > m.oldest.versions {
-		m.oldest = &l
-	}
 }
 
 func (m *measured) add(o measured) {
