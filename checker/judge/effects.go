@@ -3,6 +3,7 @@ package judge
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"schism/checker"
@@ -13,7 +14,7 @@ import (
 // effects counts the effects that the scenario expects, in the order of the names.
 func (e Expect) effects(h *history.History) []checker.Effect {
 	var all []checker.Effect
-	for _, name := range sortedKeys(e.Effects) {
+	for _, name := range slices.Sorted(maps.Keys(e.Effects)) {
 		all = append(all, effectOf(h, name, e.Effects[name]))
 	}
 	return all
@@ -89,13 +90,4 @@ func occurrences(list, token history.Value) (n int, err error) {
 		}
 	}
 	return n, err
-}
-
-func sortedKeys[V any](m map[string]V) []string {
-	keys := make([]string, 0, len(m))
-	for key := range m {
-		keys = append(keys, key)
-	}
-	slices.Sort(keys)
-	return keys
 }

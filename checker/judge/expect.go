@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -37,7 +38,7 @@ func (e Expect) String() string {
 	if len(e.Exits) > 0 {
 		text += "; may exit: " + strings.Join(e.Exits, ", ")
 	}
-	for i, name := range sortedKeys(e.Effects) {
+	for i, name := range slices.Sorted(maps.Keys(e.Effects)) {
 		text += []string{"; ", ", "}[min(i, 1)] + name + " " + string(e.Effects[name])
 	}
 	return text
@@ -86,12 +87,7 @@ func (e Expect) met(r *checker.Result, forgiven checker.Verdict) (bool, []string
 		delete(found, checker.Reordered) // its names on a key whose newer writes got no answer
 		delete(found, checker.NonLinearizable)
 	}
-	var others []string
-	for name := range found {
-		others = append(others, name)
-	}
-	slices.Sort(others)
-	for _, name := range others {
+	for _, name := range slices.Sorted(maps.Keys(found)) {
 		why = append(why, name+" was found and not expected")
 	}
 	for _, e := range r.Effects {

@@ -200,11 +200,8 @@ func (i imported) showsState() bool {
 }
 
 func (i imported) words(s checker.Stats) string {
-	noun := "operations"
-	if s.Operations == 1 {
-		noun = "operation"
-	}
-	text := fmt.Sprintf("Format %s, model %s: %d %s, %d of them ok.", i.Format, i.Model, s.Operations, noun, s.OK)
+	text := fmt.Sprintf("Format %s, model %s: %s, %d of them ok.", i.Format, i.Model,
+		checker.ShowCount(s.Operations, "operation"), s.OK)
 	if i.level != "" {
 		text += fmt.Sprintf(" Isolation level: %s.", i.level)
 	}

@@ -2,6 +2,8 @@ package judge
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"schism/checker"
@@ -45,7 +47,7 @@ func notUnderstood(h *history.History) string {
 		}
 	}
 	var parts []string
-	for _, f := range sortedKeys(unexpected) {
+	for _, f := range slices.Sorted(maps.Keys(unexpected)) {
 		if n := unexpected[f]; n >= fewest && oneIn*n >= sent[f] {
 			parts = append(parts, fmt.Sprintf("%d of %d of the kind %s", n, sent[f], f))
 		}

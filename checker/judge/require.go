@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -64,10 +65,10 @@ func (r Require) Worth(h *history.History) []checker.Worth {
 		worth = append(worth, hasFired(name, h))
 	}
 	worth = append(worth, refused(r.Refused, h)...)
-	for _, name := range sortedKeys(r.Holders) {
+	for _, name := range slices.Sorted(maps.Keys(r.Holders)) {
 		worth = append(worth, holders(name, r.Holders[name], h))
 	}
-	for _, name := range sortedKeys(r.Answers) {
+	for _, name := range slices.Sorted(maps.Keys(r.Answers)) {
 		worth = append(worth, answered(name, r.Answers[name], h))
 	}
 	return worth
@@ -124,7 +125,7 @@ func refused(want []string, h *history.History) []checker.Worth {
 		}
 		worth = append(worth, w)
 	}
-	for _, node := range sortedKeys(reason) {
+	for _, node := range slices.Sorted(maps.Keys(reason)) {
 		if !slices.Contains(want, node) {
 			worth = append(worth, checker.Worth{What: node + " started from its damaged disk",
 				Seen: "it refused: " + reason[node]})
@@ -201,12 +202,18 @@ func okRate(want float64, h *history.History) checker.Worth {
 }
 
 func (d During) worth(h *history.History) []checker.Worth {
-	life, found := d.life(h)
-	if !found || life.Active < 0 {
+	at := slices.IndexFunc(h.Faults, func(f history.FaultLife) bool { return f.F == d.Fault })
+	if at < 0 || h.Faults[at].Active < 0 {
 		return []checker.Worth{{What: d.describe("operations"), Seen: "no such fault was active"}}
 	}
-	from, to := d.window(life, h.End)
-	node := d.node(life)
+	life := &h.Faults[at]
+	from, to, node := life.Active+d.From, endOf(h, life), ""
+	if d.To > 0 {
+		to = min(to, life.Active+d.To)
+	}
+	if targets := life.Resolved().Targets[d.At]; len(targets) == 1 {
+		node = targets[0]
+	}
 	if d.At != "" && node == "" {
 		return []checker.Worth{{What: d.describe("operations"),
 			Seen: fmt.Sprintf("the fault chose no single node as %s", d.At)}}
@@ -239,34 +246,6 @@ func (d During) worth(h *history.History) []checker.Worth {
 		}
 	}
 	return worth
-}
-
-func (d During) life(h *history.History) (history.FaultLife, bool) {
-	for _, life := range h.Faults {
-		if life.F == d.Fault {
-			return life, true
-		}
-	}
-	return history.FaultLife{}, false
-}
-
-func (d During) window(life history.FaultLife, end time.Duration) (from, to time.Duration) {
-	to = life.End
-	if to < 0 {
-		to = end
-	}
-	if d.To > 0 {
-		to = min(to, life.Active+d.To)
-	}
-	return life.Active + d.From, to
-}
-
-// node returns the node that At selects. It is empty if At is empty or selects no single node.
-func (d During) node(life history.FaultLife) string {
-	if chosen := life.Resolved().Targets[d.At]; len(chosen) == 1 {
-		return chosen[0]
-	}
-	return ""
 }
 
 // count returns the number of the chosen operations, and of those that succeeded until to.

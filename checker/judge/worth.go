@@ -2,7 +2,6 @@ package judge
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -145,9 +144,8 @@ func statsOf(h *history.History) checker.Stats {
 	}
 	all := checker.Stats{Operations: len(h.Operations), ByF: make(map[string]checker.Sum, len(byF)),
 		Seconds: h.End.Seconds()}
-	for _, f := range slices.Sorted(maps.Keys(byF)) {
-		s := *byF[f]
-		all.ByF[f] = s
+	for f, s := range byF {
+		all.ByF[f] = *s
 		all.OK, all.Fail, all.Info = all.OK+s.OK, all.Fail+s.Fail, all.Info+s.Info
 	}
 	return all

@@ -103,9 +103,13 @@ func (k *timeline) moments() []interval {
 	for _, s := range k.seen {
 		edges = append(edges, s.At)
 	}
+	return between(edges)
+}
+
+// between returns the intervals from each of some times to the next one.
+func between(edges []time.Duration) (out []interval) {
 	slices.Sort(edges)
 	edges = slices.Compact(edges)
-	var out []interval
 	for i := 1; i < len(edges); i++ {
 		out = append(out, interval{edges[i-1], edges[i]})
 	}

@@ -5,6 +5,7 @@
 package liveness
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -60,13 +61,11 @@ func (Checker) Name() string { return "liveness" }
 // Check returns unknown if a limit was exceeded right after a stall of the machine, because then
 // the system may not be the cause.
 func (c Checker) Check(_ context.Context, h *history.History) checker.Check {
-	if c.Limits.Stall == 0 {
-		c.Limits.Stall = UsualStall
-	}
+	c.Limits.Stall = cmp.Or(c.Limits.Stall, UsualStall)
 	k := newCourse(h, c.Limits)
 	check := checker.Check{Name: c.Name(), Verdict: checker.Valid, Figures: k.figures(), Periods: k.periods()}
 	var undecided []string
-	for _, judge := range findings() {
+	for _, judge := range findings {
 		found, doubt := judge(k)
 		if found != nil {
 			check.Anomalies = append(check.Anomalies, *found)
@@ -88,9 +87,7 @@ func (c Checker) Check(_ context.Context, h *history.History) checker.Check {
 
 // findings lists the rules, worst first. To add one, write a file and add a line here. Each rule
 // returns an anomaly, or a sentence that says why it cannot decide, or neither.
-func findings() []func(*timeline) (found *checker.Anomaly, doubt string) {
-	return []func(*timeline) (*checker.Anomaly, string){unavailable, outage, disruption, termInflation}
-}
+var findings = []func(*timeline) (found *checker.Anomaly, doubt string){unavailable, outage, disruption, termInflation}
 
 // timeline is what happened to the cluster, in the order of time.
 type timeline struct {
@@ -142,23 +139,20 @@ func (k *timeline) figures() map[string]float64 {
 
 // summary is the figures in words.
 func (k *timeline) summary() string {
-	var parts []string
-	if gap := k.gap; gap.length() > 0 {
-		parts = append(parts, fmt.Sprintf("At nodes with a majority clients waited %s at most for a success%s",
-			checker.ShowSpan(gap.length()), k.slowestKind()))
-	} else {
-		parts = append(parts, "Clients never waited for a success at nodes with a majority")
+	text := "Clients never waited for a success at nodes with a majority"
+	if k.gap.length() > 0 {
+		text = fmt.Sprintf("At nodes with a majority clients waited %s at most for a success%s",
+			checker.ShowSpan(k.gap.length()), k.slowestKind())
 	}
 	if len(k.elections) == 0 {
-		return parts[0] + "; no leader of a term was seen."
+		return text + "; no leader of a term was seen."
 	}
-	highest := k.highest()
-	parts = append(parts, fmt.Sprintf("%s, the term rose from %d to %d", times(len(k.changes()), "change of leader",
-		"changes of leader"), k.elections[0].Term, highest.Term))
+	text += fmt.Sprintf("; %s, the term rose from %d to %d",
+		times(len(k.changes()), "change of leader", "changes of leader"), k.elections[0].Term, k.highest().Term)
 	if t := total(k.noLeader); t > 0 {
-		parts = append(parts, checker.ShowSpan(t)+" without a leader in all")
+		text += "; " + checker.ShowSpan(t) + " without a leader in all"
 	}
-	return strings.Join(parts, "; ") + "."
+	return text + "."
 }
 
 // kindGap is the longest gap in operations of one kind.

@@ -29,7 +29,7 @@ func Outage(h *history.History) string {
 	ops, what := demand(h)
 	s := k.serviceAtMajority(ops, "")
 	for _, g := range k.outages(s) {
-		_, ended := s.firstSuccess(interval{g.to, forever})
+		ended := len(s.servedIn(interval{g.to, forever})) > 0
 		if g.length() >= notable || g.length() >= notableAtEnd && !ended {
 			return "Outage: " + describeOutage(g, what, waitingIn(ops, g.interval)) + "."
 		}

@@ -106,8 +106,8 @@ func (k *timeline) period(what string, s side, w interval) checker.Period {
 		LongestGap: service.longestGap(w).length().Seconds(), FirstOK: -1,
 		Leaderless: total(within(k.noLeader, w)).Seconds(),
 	}
-	if t, ok := service.firstSuccess(w); ok {
-		p.FirstOK = (t - w.from).Seconds()
+	if served := service.servedIn(w); len(served) > 0 {
+		p.FirstOK = (served[0].at - w.from).Seconds()
 	}
 	for _, c := range k.changes() {
 		if c.after.At >= w.from && c.after.At < w.to {

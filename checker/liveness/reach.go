@@ -36,10 +36,8 @@ func newReach(h *history.History) reach {
 	for _, m := range h.MemberChanges {
 		edges = append(edges, m.Since)
 	}
-	slices.Sort(edges)
-	edges = slices.Compact(edges)
-	for i := range edges[:len(edges)-1] {
-		r.epochs = append(r.epochs, r.epoch(h, interval{edges[i], edges[i+1]}))
+	for _, i := range between(edges) {
+		r.epochs = append(r.epochs, r.epoch(h, i))
 	}
 	return r
 }

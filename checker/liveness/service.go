@@ -153,14 +153,6 @@ func (s *service) askedAgain(first, last int, t time.Duration) int {
 	return last
 }
 
-// firstSuccess is the time of the first success in w, and false if there is none.
-func (s *service) firstSuccess(w interval) (time.Duration, bool) {
-	if all := s.servedIn(w); len(all) > 0 {
-		return all[0].at, true
-	}
-	return 0, false
-}
-
 // majority is the service of the nodes that reached a majority at the time. A node or a kind of
 // operation restricts it.
 func (k *timeline) majority(f, node string) *service {

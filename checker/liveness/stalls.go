@@ -44,11 +44,7 @@ func (k *timeline) aftermath() time.Duration { return 10 * k.limits.Stall }
 
 // stalledBefore says whether there was a stall shortly before t.
 func (k *timeline) stalledBefore(t time.Duration) bool {
-	return k.stalledIn(interval{t - k.aftermath(), t})
-}
-
-func (k *timeline) stalledIn(i interval) bool {
-	return slices.ContainsFunc(k.stalls, func(s stall) bool { return s.from <= i.to && s.to >= i.from })
+	return slices.ContainsFunc(k.stalls, func(s stall) bool { return s.from <= t && s.to >= t-k.aftermath() })
 }
 
 // stoodStill says what stood still in i.
@@ -67,12 +63,8 @@ func (k *timeline) stoodStill(i interval) string {
 // nothing either, or because of a bug.
 func (k *timeline) explained(c change) bool {
 	w := interval{c.after.At - k.aftermath(), c.after.At}
-	for _, e := range k.reach.in(w) {
-		if !e.hasMajority[c.before.Node] {
-			return true
-		}
-	}
-	return k.outgrown(c)
+	lostMajority := func(e epoch) bool { return !e.hasMajority[c.before.Node] }
+	return slices.ContainsFunc(k.reach.in(w), lostMajority) || k.outgrown(c)
 }
 
 // outgrown says whether a node that was cut off from the old leader was seen in a higher term

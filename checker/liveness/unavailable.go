@@ -1,6 +1,7 @@
 package liveness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -81,10 +82,7 @@ func (s Service) words() string {
 
 // place is "n1 for a write", or "nodes that reached a majority".
 func (s Service) place() string {
-	text := "nodes that reached a majority"
-	if s.At != "" {
-		text = s.At
-	}
+	text := cmp.Or(s.At, "nodes that reached a majority")
 	if s.F != "" {
 		text += " for a " + s.F
 	}
@@ -92,10 +90,7 @@ func (s Service) place() string {
 }
 
 func (k *timeline) anomalyOf(s breach, others []breach) *checker.Anomaly {
-	g, what, where := s.gap, "operation", ""
-	if s.F != "" {
-		what = s.F
-	}
+	g, what, where := s.gap, cmp.Or(s.F, "operation"), ""
 	if s.At != "" {
 		where = " at " + s.At
 	}

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -65,15 +66,6 @@ func registersOf(h *history.History) map[string]*register {
 		}
 	}
 	return all
-}
-
-// register returns the register of a key. If no operation touched the key, nothing is known about
-// it.
-func (f *finalReads) register(key string) *register {
-	if r := f.registers[key]; r != nil {
-		return r
-	}
-	return newRegister(key)
 }
 
 func (r *register) add(op *history.Operation) {
@@ -198,7 +190,10 @@ func (r *register) possible(value string) bool {
 func (f *finalReads) dirty() []checker.Anomaly {
 	var found []checker.Anomaly
 	for _, key := range keysOf(f.last...) {
-		r := f.register(key)
+		r := f.registers[key]
+		if r == nil { // no operation touched the key
+			r = newRegister(key)
+		}
 		if r.notRegister {
 			continue // the checker of its model handles it
 		}
@@ -235,24 +230,12 @@ func (f *finalReads) losses() []checker.Anomaly {
 		return nil // the other nodes may hold it
 	}
 	var found []checker.Anomaly
-	for _, key := range f.writtenKeys() {
-		r := f.register(key)
-		if a, lost := f.loss(key, r); lost {
+	for _, key := range slices.Sorted(maps.Keys(f.registers)) {
+		if a, lost := f.loss(key, f.registers[key]); lost {
 			found = append(found, a)
 		}
 	}
 	return found
-}
-
-func (f *finalReads) writtenKeys() []string {
-	var keys []string
-	for key, r := range f.registers {
-		if len(r.writes) > 0 {
-			keys = append(keys, key)
-		}
-	}
-	slices.Sort(keys)
-	return keys
 }
 
 func (f *finalReads) loss(key string, r *register) (checker.Anomaly, bool) {

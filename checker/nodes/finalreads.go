@@ -92,9 +92,7 @@ func membersAt(h *history.History, at time.Duration) history.Members { return h.
 
 // isMajority reports whether these are the states of a majority of the members at the end.
 func isMajority(h *history.History, states []State) bool {
-	return membersAt(h, h.End).Majority(func(node string) bool {
-		return slices.ContainsFunc(states, func(s State) bool { return s.Node == node })
-	})
+	return membersAt(h, h.End).Majority(func(node string) bool { return hasState(states, node) })
 }
 
 func (f *finalReads) judge(found []checker.Anomaly, doubts []string) (checker.Verdict, string) {
@@ -160,7 +158,7 @@ func (f *finalReads) whySilent() string {
 	var reasons []string
 	nodes := make(map[string][]string) // by reason
 	for _, node := range f.nodes {
-		if f.answered(node) {
+		if hasState(f.last, node) {
 			continue
 		}
 		reason := cmp.Or(why[node], "not asked")

@@ -1,8 +1,10 @@
 package nodes
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -42,12 +44,7 @@ func LastStates(states []State) []State {
 	for _, s := range states {
 		last[s.Node] = s
 	}
-	var all []State
-	for _, s := range last {
-		all = append(all, s)
-	}
-	slices.SortFunc(all, func(a, b State) int { return strings.Compare(a.Node, b.Node) })
-	return all
+	return slices.SortedFunc(maps.Values(last), func(a, b State) int { return strings.Compare(a.Node, b.Node) })
 }
 
 // End is what the nodes held at the end, after all had caught up. It never counts as a read. It
@@ -70,22 +67,17 @@ func EndOf(h *history.History) End {
 
 // FirstRead returns the first of the reads that fetched the states, or nil.
 func (e End) FirstRead() *history.Operation {
-	var first *history.Operation
-	for _, s := range e.States {
-		if first == nil || s.Op.Call < first.Call {
-			first = s.Op
-		}
+	if len(e.States) == 0 {
+		return nil
 	}
-	return first
+	return slices.MinFunc(e.States, func(a, b State) int { return cmp.Compare(a.Op.Call, b.Op.Call) }).Op
 }
 
 // keysOf returns the sorted keys of some states.
 func keysOf(states ...State) []string {
 	var keys []string
 	for _, s := range states {
-		for key := range s.State {
-			keys = append(keys, key)
-		}
+		keys = slices.AppendSeq(keys, maps.Keys(s.State))
 	}
 	slices.Sort(keys)
 	return slices.Compact(keys)

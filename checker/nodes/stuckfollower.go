@@ -33,7 +33,7 @@ func (f *finalReads) laggards() (stuck []checker.Anomaly, doubts []string) {
 		var lag history.Lag
 		err := json.Unmarshal(e.Value, &lag)
 		during := lag.Ahead > 0
-		if slices.Contains(nodes, e.Node) || !during && f.answered(e.Node) || during && f.excuse(e, lag) != "" {
+		if slices.Contains(nodes, e.Node) || !during && hasState(f.last, e.Node) || during && f.excuse(e, lag) != "" {
 			continue
 		}
 		if err != nil {
@@ -93,11 +93,7 @@ func (f *finalReads) excuse(e *history.Event, lag history.Lag) string {
 	return ""
 }
 
-func (f *finalReads) answered(node string) bool {
-	for _, s := range f.last {
-		if s.Node == node {
-			return true
-		}
-	}
-	return false
+// hasState reports whether one of the states is that of the node.
+func hasState(states []State, node string) bool {
+	return slices.ContainsFunc(states, func(s State) bool { return s.Node == node })
 }
