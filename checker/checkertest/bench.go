@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/metrics"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -52,8 +53,8 @@ func (c Benchmark) runPorcupine(b *testing.B, name string, clients, unknown int)
 // operation and the peak size of the heap, including the history and garbage that is not collected
 // yet.
 func Time(b *testing.B, c checker.Checker, h *history.History, want checker.Verdict) {
-	p := watchPeak()
-	defer p.stop()
+	stop := watchPeak()
+	defer stop()
 	b.ReportAllocs()
 	for b.Loop() {
 		b.StopTimer()
@@ -65,15 +66,15 @@ func Time(b *testing.B, c checker.Checker, h *history.History, want checker.Verd
 	}
 	operations := float64(len(h.Operations)) * float64(b.N)
 	b.ReportMetric(b.Elapsed().Seconds()/operations*1e9, "ns/operation")
-	b.ReportMetric(float64(p.stop())/1e6, "peak-MB")
+	b.ReportMetric(float64(stop())/1e6, "peak-MB")
 }
 
 // timePorcupine runs Porcupine alone, for at most 10 seconds and with at most 4 GB, and returns
 // whether it always finished.
 func (c Benchmark) timePorcupine(b *testing.B, h *history.History) bool {
 	model, ops := c.Porcupine(h)
-	p := watchPeak()
-	defer p.stop()
+	stop := watchPeak()
+	defer stop()
 	answered := 0
 	for b.Loop() {
 		b.StopTimer()
@@ -86,7 +87,7 @@ func (c Benchmark) timePorcupine(b *testing.B, h *history.History) bool {
 		g.Close()
 	}
 	b.ReportMetric(b.Elapsed().Seconds()/float64(len(h.Operations))/float64(b.N)*1e9, "ns/operation")
-	b.ReportMetric(float64(p.stop())/1e6, "peak-MB")
+	b.ReportMetric(float64(stop())/1e6, "peak-MB")
 	b.ReportMetric(float64(answered)/float64(b.N), "answered")
 	return answered == b.N
 }
@@ -101,7 +102,7 @@ type Cost struct {
 func Measure(limit time.Duration, do func(context.Context)) Cost {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	p, before := watchPeak(), processorTime()
+	stop, before := watchPeak(), processorTime()
 	go func() {
 		tick := time.NewTicker(10 * time.Millisecond)
 		defer tick.Stop()
@@ -111,7 +112,7 @@ func Measure(limit time.Duration, do func(context.Context)) Cost {
 		cancel()
 	}()
 	do(ctx)
-	return Cost{processorTime() - before, p.stop()}
+	return Cost{processorTime() - before, stop()}
 }
 
 // processorTime returns the time that this process has used so far.
@@ -123,40 +124,27 @@ func processorTime() time.Duration {
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
 }
 
-// peak measures the largest size of the heap.
-type peak struct {
-	over, done chan struct{}
-	most       uint64 // bytes
-}
-
-func watchPeak() *peak {
+// watchPeak measures the largest size of the heap. stop ends that, and returns the size in bytes.
+// It may be called again.
+func watchPeak() (stop func() uint64) {
 	runtime.GC()
-	p := &peak{over: make(chan struct{}), done: make(chan struct{})}
+	over, peak := make(chan struct{}), make(chan uint64)
 	go func() {
-		defer close(p.done)
-		tick := time.NewTicker(time.Millisecond)
-		defer tick.Stop()
-		for {
+		var most uint64
+		for tick := time.Tick(time.Millisecond); ; {
 			sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
 			metrics.Read(sample)
-			p.most = max(p.most, sample[0].Value.Uint64())
+			most = max(most, sample[0].Value.Uint64())
 			select {
-			case <-p.over:
+			case <-over:
+				peak <- most
 				return
-			case <-tick.C:
+			case <-tick:
 			}
 		}
 	}()
-	return p
-}
-
-// stop ends the measurement and returns the peak. It may be called again.
-func (p *peak) stop() uint64 {
-	select {
-	case <-p.over:
-	default:
-		close(p.over)
-	}
-	<-p.done
-	return p.most
+	return sync.OnceValue(func() uint64 {
+		close(over)
+		return <-peak
+	})
 }

@@ -2,7 +2,6 @@ package checkertest
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -24,7 +23,6 @@ import (
 // the number of attempts.
 func Script(t *testing.T, text string) *history.History {
 	t.Helper()
-	h := &history.History{}
 	pair := history.NewPairer()
 	open := make(map[history.Process]history.Event)
 	for i, line := range strings.Split(strings.TrimSpace(text), "\n") {
@@ -33,17 +31,11 @@ func Script(t *testing.T, text string) *history.History {
 			t.Fatalf("line %d: %q: %v", i+1, line, err)
 		}
 		e.Index = int64(i)
-		op, done, err := pair.Add(e)
-		if err != nil {
+		if _, _, err := pair.Add(e); err != nil {
 			t.Fatal(err)
 		}
-		if done {
-			h.Operations = append(h.Operations, op)
-		}
 	}
-	h.Operations = append(h.Operations, pair.Open()...)
-	slices.SortFunc(h.Operations, func(a, b history.Operation) int { return int(a.Call - b.Call) })
-	return h
+	return &history.History{Operations: pair.Operations()}
 }
 
 func parseLine(line string, open map[history.Process]history.Event) (history.Event, error) {
