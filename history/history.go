@@ -155,7 +155,7 @@ func collect(in io.Reader, size int64) (*History, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := newCollector(r.Header)
+	c := &collector{h: &History{Header: r.Header}, pair: NewPairer(), faults: make(map[int]int)}
 	c.pair.expect(r.events(size))
 	for e, err := range r.ahead() {
 		if errors.Is(err, ErrTorn) {
@@ -183,10 +183,6 @@ type collector struct {
 	causes Causes
 }
 
-func newCollector(h Header) *collector {
-	return &collector{h: &History{Header: h}, pair: NewPairer(), faults: make(map[int]int)}
-}
-
 func (c *collector) add(e *Event) error {
 	if _, err := c.pair.add(e); err != nil {
 		return err
@@ -197,7 +193,7 @@ func (c *collector) add(e *Event) error {
 	case e.Process == Nemesis && (e.F == MembersChanged || e.F == Upgraded):
 		return c.change(*e)
 	case e.Process == Nemesis:
-		c.fault(*e)
+		c.nemesis(*e)
 	case e.Process == Observer && e.F == RoleChange:
 		c.h.Roles = append(c.h.Roles, *e)
 	case e.Process == Observer && e.F == StallSeen:
@@ -215,7 +211,7 @@ func (c *collector) add(e *Event) error {
 	return nil
 }
 
-func (c *collector) fault(e Event) {
+func (c *collector) nemesis(e Event) {
 	switch e.F {
 	case Incident:
 		lists := map[string]*[]Exit{NotBack: &c.h.NotBack, NotRecovered: &c.h.NotRecovered, WrongMembers: &c.h.WrongMembers}
@@ -229,38 +225,36 @@ func (c *collector) fault(e Event) {
 			c.h.IncidentKinds = append(c.h.IncidentKinds, kind)
 		}
 		c.h.BrokenClient = c.h.BrokenClient || kind == ClientProtocol
-		return
 	case Halted:
 		c.h.Halted = &e
-		return
 	case Interrupted:
 		c.h.Interrupted = e.Error
-		return
 	case Announced:
 		var a Announcement
 		if json.Unmarshal(e.Value, &a) == nil { // an announcement that cannot be read proves nothing
 			c.h.Announced = append(c.h.Announced, a)
 		}
-		return
 	case HoldersCounted:
 		var h Holders
 		if json.Unmarshal(e.Value, &h) == nil {
 			c.h.Holders = append(c.h.Holders, h)
 		}
-		return
 	case Exited:
 		x := Exit{Node: e.Node, Text: e.Error, At: e.At(), Event: e.Index}
 		_ = json.Unmarshal(e.Value, &x) // the node has exited, even if the rest cannot be read
 		c.h.Exits = append(c.h.Exits, x)
-		return
 	case Refused:
 		var r Refusal
 		if json.Unmarshal(e.Value, &r) == nil {
 			r.At = e.At()
 			c.h.Refusals = append(c.h.Refusals, r)
 		}
-		return
+	default:
+		c.fault(e)
 	}
+}
+
+func (c *collector) fault(e Event) {
 	f, ok := FaultOf(e)
 	if !ok {
 		return

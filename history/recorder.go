@@ -67,9 +67,7 @@ func Create(path string, h Header) (*Recorder, error) {
 // the disk, all further calls and Close return it: the run must end, and its verdict must not be
 // valid.
 func (r *Recorder) Record(e Event) (Event, error) {
-	if len(e.Value) == 0 {
-		e.Value = Nil
-	}
+	e.Value = orNull(e.Value)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.err != nil {
