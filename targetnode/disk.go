@@ -138,7 +138,8 @@ func (d *disk) carryOut(jobs []job) durable {
 	var entries []raft.Entry // of all jobs, only collected for failpoints
 	follower := false
 	for _, j := range jobs {
-		if report.err = d.compact(j); report.err != nil {
+		report.err = d.compact(j)
+		if report.err != nil {
 			return report
 		}
 		sync = sync || j.snapshot != nil
@@ -158,7 +159,8 @@ func (d *disk) carryOut(jobs []job) durable {
 		}
 	}
 	if sync {
-		if report.err = d.sync(entries, follower); report.err != nil {
+		report.err = d.sync(entries, follower)
+		if report.err != nil {
 			return report
 		}
 	}

@@ -40,7 +40,8 @@ func (p Promise) Check(ctx context.Context, h *history.History) checker.Check {
 	for i := 0; i < len(h.Operations) && !tested; i++ {
 		tested = h.Operations[i].Outcome == history.OK && p.Tests(&h.Operations[i])
 	}
-	switch check.Name = p.Title; {
+	check.Name = p.Title
+	switch {
 	case check.Verdict == checker.Invalid:
 		check.Message = fmt.Sprintf("On %.0f of %s it is not true that %s.", check.Figures["keys_invalid"],
 			checker.ShowCount(len(check.Keys), "key"), p.Kept)
@@ -63,7 +64,8 @@ type promised struct {
 }
 
 func (k *promised) Decide(context.Context) {
-	switch k.found, k.Why = k.of.Judge(k.key); {
+	k.found, k.Why = k.of.Judge(k.key)
+	switch {
 	case len(k.found) > 0:
 		k.Verdict, k.Why = checker.Invalid, ""
 	case k.Why == "":

@@ -53,7 +53,8 @@ func (c FinalReads) Check(_ context.Context, h *history.History) checker.Check {
 	check.Figures = map[string]float64{"nodes": float64(len(f.nodes)), "nodes_read": float64(len(f.last)),
 		"keys": float64(len(keysOf(states...)))}
 	stuck, doubts := f.laggards()
-	if check.Anomalies = f.fractures(); KeepsKeys(h.Header.Model) {
+	check.Anomalies = f.fractures()
+	if KeepsKeys(h.Header.Model) {
 		check.Anomalies = slices.Concat(check.Anomalies, f.dirty(), f.losses())
 	}
 	check.Anomalies = append(check.Anomalies, stuck...)
@@ -151,7 +152,8 @@ func (f *finalReads) whySilent() string {
 		}
 	}
 	for _, r := range f.h.Refusals {
-		if why[r.Node] = "it refused to start from its damaged disk"; r.Upgrade != "" {
+		why[r.Node] = "it refused to start from its damaged disk"
+		if r.Upgrade != "" {
 			why[r.Node] = "it refused the upgrade " + r.Upgrade
 		}
 	}

@@ -79,7 +79,8 @@ func (j *judgement) explain(g *search.Guard, limit time.Duration) []*finding {
 // shorten reports whether the operations of a finding prove it, and removes those that the proof
 // does not need.
 func (p *prover) shorten(f *finding, limit time.Duration) bool {
-	if p.short = f.short; !p.proves(f.ops, never, max(limit, proveTime)) {
+	p.short = f.short
+	if !p.proves(f.ops, never, max(limit, proveTime)) {
 		return false
 	}
 	f.ops = p.shrink(f.ops, never, limit, f.focus, f.with)
@@ -103,7 +104,8 @@ func (j *judgement) searchProof(p *prover, limit time.Duration) []*finding {
 	for _, ofCAS := range []bool{false, true} { // mostly it does not matter what a cas saw
 		if all := p.withWriters(ats, now, ofCAS); p.short && len(all) <= longestList {
 			p.short = false
-			if p.short = !p.proves(all, now, max(limit/4, proveTime)); !p.short {
+			p.short = !p.proves(all, now, max(limit/4, proveTime))
+			if !p.short {
 				ats = p.shrink(all, now, limit/4)
 			}
 		}

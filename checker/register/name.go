@@ -22,7 +22,8 @@ func (k *key) cameBack(c *conflict) *finding {
 	f.times = len(c.ops) / 2
 	f.ops, f.short = k.withWritesOf(c.focus, c.ops...)
 	if f.times == 1 && k.ops[c.with].writes() {
-		if f.name = checker.StaleRead; k.ops[c.focus].kind == cas {
+		f.name = checker.StaleRead
+		if k.ops[c.focus].kind == cas {
 			f.name, f.stale = checker.LostWrite, &stale{}
 		}
 	}

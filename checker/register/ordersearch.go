@@ -99,13 +99,15 @@ func (s *orderSearch) decide(until time.Time) (linearizable, ok bool) {
 			continue
 		}
 		s.deadEnd = max(s.deadEnd, s.next)
-		if s.refuted = s.complete || s.impossible(); s.refuted {
+		s.refuted = s.complete || s.impossible()
+		if s.refuted {
 			return false, true
 		}
 		if !s.stopped {
 			s.width, s.back = 4*s.width, 4*s.back
 		}
-		if s.hopeless = s.width > s.limits.widest; s.hopeless {
+		s.hopeless = s.width > s.limits.widest
+		if s.hopeless {
 			return false, false
 		}
 		s.goBack(s.back)

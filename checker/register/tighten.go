@@ -50,7 +50,8 @@ func (k *key) alike() []int32 {
 	}
 	alike, first := make([]int32, k.values), int32(slices.Index(named, false))
 	for v := range alike {
-		if alike[v] = first; named[v] {
+		alike[v] = first
+		if named[v] {
 			alike[v] = int32(v)
 		}
 	}

@@ -116,7 +116,8 @@ func (c timeline) excerpt(in Input, a checker.Anomaly, stories []story, shares i
 	q := logtime.Query{Start: c.h.Header.Started, Nodes: c.net.nodes,
 		From: max(0, w.from-logsBefore), To: w.to + logsAfter}
 	v := &logsView{Rows: c.eventRows(ops, q)}
-	if q.Moments = []time.Duration{w.to}; len(ops) > 0 {
+	q.Moments = []time.Duration{w.to}
+	if len(ops) > 0 {
 		q.Moments[0] = focusOf(ops).CallTime
 	}
 	for _, r := range v.Rows {
@@ -180,7 +181,8 @@ func (v *logsView) add(lines []logtime.Line, mask func(string) string, shares in
 	var first, others []logtime.Line
 	seen := make(map[*logtime.Kind]int)
 	for _, l := range lines {
-		if seen[l.Kind]++; !l.Kind.Elsewhere && seen[l.Kind] <= linesOfRare {
+		seen[l.Kind]++
+		if !l.Kind.Elsewhere && seen[l.Kind] <= linesOfRare {
 			first = append(first, l)
 		} else {
 			others = append(others, l)
@@ -193,8 +195,10 @@ func (v *logsView) add(lines []logtime.Line, mask func(string) string, shares in
 			break
 		}
 		row := newLogRow(l, mask)
-		if seen[l.Kind]++; !l.Kind.Elsewhere {
-			if row.Class, row.Count = "rare", l.Kind.Inside; seen[l.Kind] == 1 {
+		seen[l.Kind]++
+		if !l.Kind.Elsewhere {
+			row.Class, row.Count = "rare", l.Kind.Inside
+			if seen[l.Kind] == 1 {
 				v.Rare = append(v.Rare, row)
 			}
 		}

@@ -179,7 +179,8 @@ func (d *listEdges) addUnreadAppends(k int32) {
 			used = true
 			continue
 		}
-		if both++; both > 2 {
+		both++
+		if both > 2 {
 			continue
 		}
 		for _, w := range d.unread {

@@ -60,7 +60,8 @@ func (r *orderFinder) findLoss(k int32) *finding {
 		default:
 			continue
 		}
-		if lost++; first == nil {
+		lost++
+		if first == nil {
 			first = &finding{name: checker.LostWrite, key: k, focus: read, other: s, differing: [2]int32{none, none},
 				loss: loss{after, none, 0}}
 		}
@@ -143,7 +144,8 @@ func (r *orderFinder) lossBetween(k int32, a, b parsedRead, from int, shown map[
 	}
 	over, newest, held := r.appendsOver(), int32(none), make(map[int32]bool, len(b.elements))
 	for _, s := range b.elements {
-		if held[s] = true; s > none && (newest == none || r.steps[s].txn > r.steps[newest].txn) {
+		held[s] = true
+		if s > none && (newest == none || r.steps[s].txn > r.steps[newest].txn) {
 			newest = s
 		}
 	}
@@ -154,7 +156,8 @@ func (r *orderFinder) lossBetween(k int32, a, b parsedRead, from int, shown map[
 		}
 		after := newest
 		if newest == none || shown[s].since >= r.op(newest).Call {
-			if after = none; !r.endsWith(b.read, shown[s].since, over) {
+			after = none
+			if !r.endsWith(b.read, shown[s].since, over) {
 				continue
 			}
 		}

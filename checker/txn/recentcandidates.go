@@ -58,7 +58,8 @@ func (rs *registers) addRecent(k int32, recent map[int32][]int32) {
 		})
 		copy(left[v][begun-len(kept):], kept) // the reads are sorted by their calls, so the others are too old for all
 		left[v] = left[v][begun-len(kept):]
-		if recent[s] = kept; len(kept) == 0 {
+		recent[s] = kept
+		if len(kept) == 0 {
 			recent[s] = all // a search for an order shows the contradiction
 		}
 	}

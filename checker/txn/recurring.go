@@ -63,7 +63,8 @@ func (r *sourceFinder) checkRecurring(k int32, steps []int32, found *keyFindings
 		if first == none {
 			first = s
 		}
-		if r.candidates[s] = r.findCandidates(s); len(r.candidates[s]) == 0 {
+		r.candidates[s] = r.findCandidates(s)
+		if len(r.candidates[s]) == 0 {
 			found.add(r.explainUnwritten(s))
 		}
 	}
@@ -124,7 +125,8 @@ func (r *sourceFinder) explainUnwritten(s int32) finding {
 	why := finding{name: checker.DirtyRead, key: r.steps[s].key, focus: s, other: none}
 	if writers := r.recurringValue(s).writers; len(writers) > 0 {
 		why.other = writers[0]
-		if why.name = r.refusal(why.other); r.steps[why.other].txn == r.steps[s].txn {
+		why.name = r.refusal(why.other)
+		if r.steps[why.other].txn == r.steps[s].txn {
 			why.name, why.detail = checker.Internal, ownWriteTooEarly
 		}
 	}

@@ -161,7 +161,8 @@ func (f *registerEdges) addInitialReads(k int32) {
 			used = true
 			continue
 		}
-		if both++; both > 2 {
+		both++
+		if both > 2 {
 			continue
 		}
 		for _, w := range f.writers {

@@ -32,12 +32,14 @@ func (rs *registers) replays(e *events, order []int32) bool {
 			continue
 		}
 		if event == e.snapshot(t) {
-			if p.snapshotAt[t] = at + 1; !p.readsMatch(t) {
+			p.snapshotAt[t] = at + 1
+			if !p.readsMatch(t) {
 				return false
 			}
 		}
 		if commits {
-			if left--; p.snapshotAt[t] == 0 || !p.commitWrites(t, at+1) {
+			left--
+			if p.snapshotAt[t] == 0 || !p.commitWrites(t, at+1) {
 				return false
 			}
 		}

@@ -137,11 +137,13 @@ func (l *Log) Sync() error {
 	if l.err != nil || len(l.buf) == 0 {
 		return l.err
 	}
-	if l.err = l.writeOut(); l.err != nil {
+	l.err = l.writeOut()
+	if l.err != nil {
 		return l.err
 	}
 	if l.size >= l.opts.SegmentSize {
-		if l.err = l.nextSegment(); l.err != nil {
+		l.err = l.nextSegment()
+		if l.err != nil {
 			return l.err
 		}
 	}
