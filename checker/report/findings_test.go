@@ -119,5 +119,7 @@ func TestPage_ShowsEveryExit(t *testing.T) {
 func TestPage_ShowsNotes(t *testing.T) {
 	notes := []checker.Note{{Kind: checker.NoteOutage, Text: "No write succeeded for 30 s."}}
 	in := Input{History: newTape(1).history(t), Result: &checker.Result{Verdict: checker.Valid, Notes: notes}}
-	wantIn(t, string(render(t, in)), `<p class="notice">No write succeeded for 30 s.`)
+	if n := strings.Count(string(render(t, in)), `<p class="notice">No write succeeded for 30 s.`); n != 1 {
+		t.Errorf("the page shows the note %d times", n)
+	}
 }

@@ -40,7 +40,7 @@ func newHead(in Input, c timeline, stories []story) head {
 	}
 	for _, note := range in.Result.Notes {
 		if note.Kind != checker.NoteExits { // exitNote has all exits
-			h.Beside = append(h.Beside, ellipsis(plain(note.Text), 600))
+			h.Beside = append(h.Beside, sentence(ellipsis(plain(note.Text), 600)))
 		}
 	}
 	h.Notes = notes(in)
@@ -272,11 +272,6 @@ func (h *head) vacuous(in Input) {
 // notes are warnings that a reader must know before trusting the page.
 func notes(in Input) []string {
 	var out []string
-	for _, n := range in.Result.Notes {
-		if n.Kind != checker.NoteExits { // exitNote covers all exits
-			out = append(out, sentence(ellipsis(plain(n.Text), 600)))
-		}
-	}
 	if t := in.History.Torn; t != "" {
 		out = append(out, "The history ends early: "+ellipsis(plain(t), 300)+". Operations that were pending "+
 			"then count as not answered.")
