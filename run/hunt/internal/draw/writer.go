@@ -40,7 +40,7 @@ type writer struct {
 
 func (d *draft) writer() *writer {
 	kinds := d.faultKinds(d.withDisks)
-	w := &writer{draft: d, drawn: kinds, allowed: kinds, drift: Drift(d.base)}
+	w := &writer{draft: d, drawn: kinds, allowed: kinds, drift: toleratedDrift(d.base)}
 	w.beat = pick(w.random, 300*time.Millisecond, time.Second, 2*time.Second)
 	// Time-outs have a random part, and the election takes time too.
 	measured := (cmp.Or(d.lessons.Leader.Failover, d.base.Timeouts.Failover) * 3 / 4).Round(10 * time.Millisecond)
@@ -171,8 +171,8 @@ func (w *writer) patience() time.Duration {
 // leastDrift is the smallest error of a clock that is worth an episode.
 const leastDrift = 0.05
 
-// Drift returns by which share a clock may run too fast or too slowly without harm to the system.
-func Drift(s *scenario.Scenario) float64 {
+// toleratedDrift returns by which share a clock may run too fast or too slowly without harm to the system.
+func toleratedDrift(s *scenario.Scenario) float64 {
 	if system, ok := s.Cluster.Options.(systems.Drifting); ok {
 		return system.ToleratedDrift()
 	}

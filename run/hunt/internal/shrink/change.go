@@ -125,9 +125,14 @@ func (c *Candidate) changes(list func(*draft) []edit) iter.Seq[Change] {
 	}
 }
 
-// fair reports whether a changed scenario tests the same system, with faults that it must survive.
+// fair reports whether a changed scenario tests the same system, and that still tolerates its
+// clocks. A user's recipe may have gone beyond that from the start.
 func fair(before, s *scenario.Scenario) bool {
-	ok, drift := s.Cluster.Name() == before.Cluster.Name(), 0.0
+	return s.Cluster.Name() == before.Cluster.Name() && (toleratesClocks(s) || !toleratesClocks(before))
+}
+
+func toleratesClocks(s *scenario.Scenario) bool {
+	ok, drift := true, 0.0
 	if system, drifts := s.Cluster.Options.(systems.Drifting); drifts {
 		drift = system.ToleratedDrift()
 	}

@@ -202,3 +202,15 @@ func ofSteps(t *testing.T, steps string) *Candidate {
 	return read(t, "name: a\ncluster: {options: {control: true}}\nworkload: {duration: 1m}\n"+
 		"nemesis: [{at: 1s, sequence: ["+steps+"]}]")
 }
+
+// A user's recipe may make a clock more wrong than the system tolerates. Its finding still shrinks.
+func TestFewerFaults_WrongClock(t *testing.T) {
+	now := read(t, `
+name: found
+cluster: {options: {control: true}}
+nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {clock: {at: one, rate: 0.1}, for: 1s}]}]
+`)
+	if n := len(slices.Collect(now.LastEpisode())); n != 1 {
+		t.Errorf("%d changes leave only the clock, want 1", n)
+	}
+}
