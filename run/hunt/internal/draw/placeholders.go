@@ -24,7 +24,8 @@ func decide(text string, random *rand.Rand) string {
 		}
 		before = open
 		if inside, ok := parenthesized(text[open+1:]); ok && strings.Contains(inside, "|") {
-			text = text[:open] + pick(random, strings.Split(inside, "|")...) + text[open+len("$()")+len(inside):]
+			chosen := strings.TrimSpace(pick(random, strings.Split(inside, "|")...))
+			text = text[:open] + chosen + text[open+len("$()")+len(inside):]
 		}
 	}
 }
@@ -88,7 +89,7 @@ func (w *writer) speed(sign float64) float64 { return (100 + sign*math.Floor(100
 
 var (
 	failureOf = lazy.Regexp(`\$failure: *(\[[^\]\n]*\]|[^,}#\r\n]*[^,}#\s])`)
-	word      = lazy.Regexp(`\$([a-z]+)(?:\((\d{1,4}(?:\.\d+)?)\))?`)
+	word      = lazy.Regexp(`\$([a-z]+)(?:\( *(\d{1,4}(?:\.\d*)?|\.\d+) *\))?`)
 )
 
 // replace replaces the placeholders of a text. failure returns a form for $failure. Other words

@@ -101,7 +101,7 @@ func TestOwnRecipe_Set(t *testing.T) {
 	s := surveyOf(t, own(`
 set: {workload: {name: counter, rate: 33/s}, workload.keys: 2}
 times: 3
-steps: [{$failure: [n1], for: $beats(2)}]
+steps: [{$failure: [n1], for: $beats( 2. )}]
 `))
 	for _, one := range firstRuns(t, s, Lessons{}, 4) {
 		if w := one.Workload; w.Name != "counter" || w.Rate != 33 || w.Keys != 7 || len(faults(one.Scenario)) != 3 {
@@ -154,7 +154,7 @@ func TestDecide(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	var got []string
 	for range 50 {
-		got = append(got, decide("$(random(2)|$beats($(1|2))) $(date) $(a|\nb)", random))
+		got = append(got, decide("$(random(2)|$beats($(1 | 2))) $(date) $(a|\nb)", random))
 	}
 	const rest = " $(date) $(a|\nb)"
 	want := []string{"$beats(1)" + rest, "$beats(2)" + rest, "random(2)" + rest}
