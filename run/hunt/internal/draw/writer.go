@@ -171,7 +171,8 @@ func (w *writer) patience() time.Duration {
 // leastDrift is the smallest error of a clock that is worth an episode.
 const leastDrift = 0.05
 
-// toleratedDrift returns by which share a clock may run too fast or too slowly without harm to the system.
+// toleratedDrift returns by which share a clock may run too fast or too slowly without harm to the
+// system.
 func toleratedDrift(s *scenario.Scenario) float64 {
 	if system, ok := s.Cluster.Options.(systems.Drifting); ok {
 		return system.ToleratedDrift()
