@@ -40,7 +40,7 @@ type Fault struct {
 	// (FaultHealed), according to a measurement. Proof describes the measurement.
 	Bit   *bool  `json:"bit,omitempty"`
 	Proof string `json:"proof,omitempty"`
-	// Code tells programs why a step had no effect. It is empty if only Proof says that.
+	// Code is the reason why a step had no effect. It is empty if only Proof has the reason.
 	Code Code `json:"code,omitempty"`
 	// Bypass describes the way that the traffic took, if Code is CodeBypassed.
 	Bypass string `json:"bypass,omitempty"`

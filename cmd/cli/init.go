@@ -109,7 +109,7 @@ func (s *starter) inspect(ctx context.Context, args []string, client, dir string
 	return s.fromSystem()
 }
 
-// write writes the files, and tells the user what to do next.
+// write writes the files, and prints the next steps.
 func (s *starter) write(out io.Writer, dir string, force bool) error {
 	files, err := s.files()
 	if err != nil {

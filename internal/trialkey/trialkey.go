@@ -1,5 +1,5 @@
 // Package trialkey names the keys with which schism tries a client before a run. They stay in the
-// cluster, so the final reads must tell them from the keys of the workload.
+// cluster, so the final reads must distinguish them from the keys of the workload.
 package trialkey
 
 import (
