@@ -82,7 +82,7 @@ func sources(t *testing.T) []source {
 		if err != nil {
 			return err
 		}
-		if entry.IsDir() && path != "." && (strings.HasPrefix(entry.Name(), ".") || entry.Name() == "store" ||
+		if entry.IsDir() && path != "." && (strings.ContainsAny(entry.Name()[:1], "._") || entry.Name() == "store" ||
 			entry.Name() == "testdata") {
 			return filepath.SkipDir
 		}

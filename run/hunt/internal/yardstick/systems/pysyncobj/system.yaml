@@ -1,0 +1,11 @@
+debian: {python3-pysyncobj: 0.3.11}
+bugs:
+  snapshot:
+    signs:
+      - anomalies: &lost [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable,
+          incompatible-order, resurrected, read-your-writes, monotonic-reads]
+        with: [any-network|pause]
+        without: [any-restart]
+  term:
+    signs:
+      - {anomalies: *lost, with: [any-network|pause, kill|restart|rolling-restart], without: [any-disk]}

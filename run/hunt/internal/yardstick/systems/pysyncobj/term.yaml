@@ -1,0 +1,41 @@
+name: pysyncobj-term
+description: >-
+  PySyncObj 0.3.11 does not save its term and its vote. So restarted nodes obey a deposed leader,
+  which overwrites what they had committed. The control has the partition, but no kill.
+source: https://github.com/bakwc/PySyncObj/issues/201
+cluster:
+  runtime: process
+  binary: ./server.py
+  nodes: 3
+  ports: [client, peer]
+  command: --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}}
+  leader: {http: GET /status, value: .leader}
+client:
+  read: {http: POST /, body: '{"f":"read","key":"{{.Key}}"}', value: .value, absent: .value == null}
+  write: {http: POST /, body: '{"f":"write","key":"{{.Key}}","value":{{.Value}}}', ok: .value == null}
+  append: {http: POST /, body: '{"f":"append","key":"{{.Key}}","value":{{.Value}}}', ok: .value == null}
+  cas:
+    http: POST /
+    body: '{"f":"cas","key":"{{.Key}}","old":{{.From}},"value":{{.Value}}}'
+    mismatch: .mismatch == true
+    ok: .value == null
+workload: {name: append, rate: 50/s, keys: 2, duration: 1m, stop: after-faults}
+variants:
+  anomaly:
+    nemesis:
+      - at: 1s
+        sequence:
+          - partition: [leader, rest]
+            name: p
+            meanwhile:
+              - {until: leader changed, within: 10s}
+              - {wait: 1s}
+              - {kill: [leader, one-follower], meanwhile: [{end: p}, {wait: 1s}]}
+          - {wait: 8s}
+    expect: {verdict: invalid}
+  control:
+    nemesis:
+      - at: 1s
+        sequence:
+          - {partition: [leader, rest], meanwhile: [{until: leader changed, within: 10s}, {wait: 2s}]}
+          - {wait: 8s}
