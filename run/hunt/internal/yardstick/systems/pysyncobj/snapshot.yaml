@@ -29,7 +29,9 @@ nemesis:
       - {until: recovered, within: 15s}
 variants:
   anomaly:
-    expect: {verdict: invalid}
+    expect:
+      verdict: invalid
+      allow: [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable]
   control:
     cluster:
       command: --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}} --compact 1000000

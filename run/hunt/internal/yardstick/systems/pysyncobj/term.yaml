@@ -32,7 +32,9 @@ variants:
               - {wait: 1s}
               - {kill: [leader, one-follower], meanwhile: [{end: p}, {wait: 1s}]}
           - {wait: 8s}
-    expect: {verdict: invalid}
+    expect:
+      verdict: invalid
+      allow: [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable]
   control:
     nemesis:
       - at: 1s
