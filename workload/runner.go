@@ -73,7 +73,7 @@ type Runner struct {
 // it, Run connects the clients, and they have no spares.
 func (r *Runner) Open(ctx context.Context) {
 	began := time.Now()
-	r.seats = make([]seat, r.Clients)
+	r.seats, r.spares.pools = make([]seat, r.Clients), make(map[string]*pool)
 	var group sync.WaitGroup
 	for i := range r.seats {
 		r.seats[i] = r.sit(i)
@@ -85,7 +85,7 @@ func (r *Runner) Open(ctx context.Context) {
 	// A system may accept no more connections, so the spares get only the time that they should need.
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Since(began)+time.Second)
 	defer cancel()
-	r.spares.fill(ctx, r.Dial)
+	r.spares.fill(ctx)
 }
 
 // Run returns when ctx has ended and all pending operations have completed, each within Timeout. It

@@ -17,113 +17,94 @@ type Spared interface {
 	Spent() bool
 }
 
-// spares are the clients that wait for their turn. Their number is constant: taking one
-// starts the next.
-type spares struct {
-	mu     sync.Mutex
-	wanted []string            // the node of each spare, until fill
-	dial   Dial                // nil before fill
-	ready  map[string][]*spare // by node, the oldest first
+// Resumer is an optional ability of a Spared client: it can go on after a time-out, once the late
+// answer has come. A Runner keeps it as a spare until then, unless it has no spares.
+type Resumer interface {
+	Spared
+	// Late reports whether the client is spent only because an answer has not come yet.
+	Late() bool
+	// Resume waits for the late answer, and drops it. The client is still spent if it cannot go on.
+	Resume(ctx context.Context)
+	// SharesSpares reports whether Spares counts for all clients of a node together.
+	SharesSpares() bool
 }
 
-// spare is a client that is connecting, or has done so.
-type spare struct {
-	Spared
-	giveUp context.CancelFunc
-	opened chan struct{}
+// spares are the clients that wait for their turn.
+type spares struct {
+	mu     sync.Mutex
+	pools  map[string]*pool // by node
+	filled bool
 }
 
 // dial returns a client that uses the spares, if its kind has any.
 func (r *Runner) dial(node string) Client {
 	c := r.Dial(node)
 	slow, ok := c.(Spared)
-	if !ok {
+	if !ok || slow.Spares() == 0 {
 		return c
 	}
 	s := &r.spares
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for i := 0; s.dial == nil && i < slow.Spares(); i++ {
-		s.wanted = append(s.wanted, node)
+	if s.pools != nil && !s.filled {
+		if s.pools[node] == nil {
+			s.pools[node] = &pool{dial: func() Client { return r.Dial(node) }, changed: make(chan struct{})}
+		}
+		s.pools[node].count(slow)
 	}
-	return &relieved{Spared: slow, node: node, spares: s}
+	if s.pools[node] == nil {
+		return c
+	}
+	return &relieved{Spared: slow, pool: s.pools[node]}
 }
 
 // fill starts the spares for the clients so far, and waits for them until ctx ends.
-func (s *spares) fill(ctx context.Context, dial Dial) {
+func (s *spares) fill(ctx context.Context) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.dial, s.ready = dial, make(map[string][]*spare)
+	s.filled = true
 	var all []*spare
-	for _, node := range s.wanted {
-		all = append(all, s.start(node))
+	for _, p := range s.pools {
+		all = append(all, p.fill()...)
 	}
 	for _, one := range all {
 		select {
-		case <-one.opened:
+		case <-one.done:
 		case <-ctx.Done():
 		}
 	}
 }
 
-// start adds a spare. The caller holds the lock.
-func (s *spares) start(node string) *spare {
-	ctx, cancel := context.WithCancel(context.Background())
-	one := &spare{Spared: s.dial(node).(Spared), giveUp: cancel, opened: make(chan struct{})}
-	go func() {
-		defer close(one.opened)
-		defer cancel()
-		one.Open(ctx)
-	}()
-	s.ready[node] = append(s.ready[node], one)
-	return one
-}
-
-// take returns the oldest spare of a node, or nil if the node has none.
-func (s *spares) take(node string) *spare {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if len(s.ready[node]) == 0 {
-		return nil
-	}
-	one := s.ready[node][0]
-	s.ready[node] = s.ready[node][1:]
-	s.start(node)
-	return one
-}
-
-// close ends all spares.
+// close ends all spares. All other clients must be closed.
 func (s *spares) close() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, all := range s.ready {
-		for _, one := range all {
-			one.giveUp()
-			<-one.opened
-			one.Close()
-		}
+	for _, p := range s.pools {
+		p.close()
 	}
-	clear(s.ready)
 }
 
 // relieved is a client whose place a spare takes whenever it is spent.
 type relieved struct {
 	Spared
-	node   string
-	spares *spares
+	pool *pool
 }
 
 // Open takes a spare if necessary. Even one that is still connecting is ahead of a new client.
 func (c *relieved) Open(ctx context.Context) {
 	if c.Spent() && ctx.Err() == nil {
-		if one := c.spares.take(c.node); one != nil {
-			c.Close()
+		c.Close()
+		c.Spared = c.pool.dial().(Spared)
+		if one := c.pool.take(ctx); one != nil {
+			c.Spared.Close()
 			c.Spared = one.Spared
 			defer context.AfterFunc(ctx, one.giveUp)()
-			if <-one.opened; ctx.Err() != nil {
-				return
-			}
+			<-one.done
+		}
+		if ctx.Err() != nil {
+			return
 		}
 	}
 	c.Spared.Open(ctx) // the node may have refused the spare long ago
 }
+
+// Close makes a spare of a client that can go on.
+func (c *relieved) Close() { c.pool.put(c.Spared) }

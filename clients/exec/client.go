@@ -16,14 +16,15 @@ import (
 // on a busy machine have taken more than 15 seconds.
 const openTime = time.Minute
 
-// client is one program at a time. Whenever an answer is missing or makes no sense, another one
-// takes its place: a late answer could be taken for that to the next operation.
+// client is one program at a time. Whenever an answer makes no sense, another one takes its place.
+// A program that owes an answer gets no request: its answer could be taken for that to the next.
 type client struct {
 	session *session
 	node    cluster.Node
 
 	program *program // nil: it starts with the next operation
 	open    bool     // the program is connected
+	late    bool     // the program owes the answer to the last request
 	failed  error    // of the last Open; the next operation reports it
 	id      int64    // of the last request
 }
@@ -50,16 +51,57 @@ func (c *client) Spares() int {
 	return 1
 }
 
+var _ workload.Resumer = (*client)(nil)
+
+// SharesSpares implements workload.Resumer.
+func (c *client) SharesSpares() bool { return c.session.driver.Spares == nil }
+
 // Spent implements workload.Spared.
 func (c *client) Spent() bool {
+	if c.late {
+		return true
+	}
 	c.hearOut()
 	return c.program == nil
+}
+
+// Late implements workload.Resumer.
+func (c *client) Late() bool { return c.late }
+
+// Resume implements workload.Resumer. The operation is over, so nothing that the program says now
+// enters the history.
+func (c *client) Resume(ctx context.Context) {
+	line, err := c.program.ask(ctx, nil)
+	var r reply
+	if err == nil {
+		r, err = decode(line, c.id)
+	}
+	if c.late = false; err != nil {
+		_ = c.dismiss(nil) // the time-out may have cut the line
+		return
+	}
+	c.settle(r)
+}
+
+// settle deals with the connection after an answer. After an info, it may be dead, or still bring
+// the answer of the database.
+func (c *client) settle(r reply) {
+	switch {
+	case r.Type != history.Info:
+	case r.Reopen == true:
+		c.open = false
+	default:
+		_ = c.dismiss(nil)
+	}
 }
 
 func (c *client) connect(ctx context.Context) error {
 	c.hearOut()
 	if c.open {
 		return nil
+	}
+	if err := ctx.Err(); err != nil {
+		return fmt.Errorf("open: %w", err)
 	}
 	if c.program == nil {
 		p, err := c.session.start(c.node)
@@ -81,14 +123,14 @@ func (c *client) connect(ctx context.Context) error {
 	return nil
 }
 
-// hearOut replaces a program that has ended, or has said something that nobody asked for.
+// hearOut replaces a program that is late, has ended, or has written a line without a request.
 func (c *client) hearOut() {
 	if c.program == nil {
 		return
 	}
-	if line := c.program.unasked(); line != nil {
+	if line := c.program.unasked(); line != nil && !c.late {
 		_ = c.dismiss(broke("it wrote a line without a request: %s", excerpt(line)))
-	} else if c.program.ended() {
+	} else if c.late || c.program.ended() {
 		_ = c.dismiss(nil)
 	}
 }
@@ -125,11 +167,12 @@ func (c *client) Do(ctx context.Context, op workload.Op) workload.Answer {
 		var a workload.Answer
 		if a, err = r.answer(op, &c.session.words); err == nil {
 			a.Node = r.answeredBy(c.node, c.session.driver.port())
-			if r.Type == history.Info {
-				_ = c.dismiss(nil) // its connection may still bring the answer to this operation
-			}
+			c.settle(r)
 			return a
 		}
+	}
+	if c.late = errors.Is(err, errSilent) && c.Spares() > 0; c.late {
+		return workload.Unknown(op, err.Error())
 	}
 	return workload.Unknown(op, c.dismiss(err).Error())
 }
@@ -148,7 +191,7 @@ func (c *client) ask(ctx context.Context, r request) (reply, error) {
 // dismiss ends the program, and reports it if it broke the protocol. It returns err.
 func (c *client) dismiss(err error) error {
 	c.program.end()
-	c.program, c.open = nil, false
+	c.program, c.open, c.late = nil, false, false
 	if errors.As(err, new(protocolError)) {
 		err = fmt.Errorf("the client program broke the protocol: %w", err)
 		c.session.run.Report(cluster.Incident{Kind: BrokeProtocol, What: err.Error()})

@@ -31,8 +31,8 @@ type Driver struct {
 	Env map[string]templates.Text `yaml:"env,omitempty"`
 	// Port is the name of the port that the program connects to.
 	Port string `yaml:"port,omitempty"`
-	// Spares is how many more programs wait for each client, already connected. nil: one, or none
-	// for consumers of queues.
+	// Spares is how many more programs wait for each client, already connected. nil: one for
+	// each node, or none for consumers of queues.
 	Spares *int `yaml:"spares,omitempty"`
 	// Supports lists the operations that the program has, such as read and write. nil: all.
 	Supports []string `yaml:"operations,omitempty,flow"`

@@ -90,17 +90,24 @@ func (p *program) group() int { return p.cmd.Process.Pid }
 
 var errSilent = errors.New("no answer in time")
 
-// ask sends a line, and returns the next line that the program writes.
+// ask sends a line, which may be empty, and returns the next line that the program writes.
 func (p *program) ask(ctx context.Context, line []byte) ([]byte, error) {
 	deadline, _ := ctx.Deadline()
 	if err := errors.Join(p.stdin.SetWriteDeadline(deadline), p.stdout.SetReadDeadline(deadline)); err != nil {
 		return nil, err
 	}
-	defer context.AfterFunc(ctx, func() {
+	interrupted := make(chan struct{})
+	stop := context.AfterFunc(ctx, func() {
+		defer close(interrupted)
 		// Without a deadline, or before it, ctx may end too. The next request sets new ones.
 		_ = p.stdin.SetWriteDeadline(time.Unix(1, 0))
 		_ = p.stdout.SetReadDeadline(time.Unix(1, 0))
-	})()
+	})
+	defer func() {
+		if !stop() {
+			<-interrupted // it must not end the next wait
+		}
+	}()
 	_, unsent := p.stdin.Write(line)
 	line, err := p.read()
 	if unsent != nil && err == nil {

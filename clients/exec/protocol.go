@@ -44,6 +44,8 @@ type reply struct {
 	Error string          `json:"error"`
 	Found history.Value   `json:"found"`
 	Node  any             `json:"node"` // that answered, after a redirect: its name or its address
+	// Reopen is true if the program can connect anew after this info. Any other value is ignored.
+	Reopen any `json:"reopen"`
 }
 
 func decode(line []byte, id int64) (r reply, err error) {
