@@ -42,7 +42,7 @@ func (*Driver) StoresPadding() {}
 
 // Dial makes a client of one node.
 func (*Driver) Dial(n cluster.Node) workload.Client {
-	return &client{url: "http://" + n.Address(cluster.ClientPort) + "/v1/op", http: jsonhttp.NewClient()}
+	return &client{url: "http://" + n.Address(cluster.ClientPort) + "/v1/op", http: jsonhttp.NewPlainClient()}
 }
 
 type client struct {

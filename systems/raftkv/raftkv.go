@@ -48,7 +48,7 @@ func New() *Store {
 	return &Store{
 		Reads: "read-index", PreVote: true, CheckQuorum: true,
 		ElectionTimeout: 300 * time.Millisecond, ClockError: 0.01, SnapshotEntries: 10000,
-		status: jsonhttp.NewClient(),
+		status: jsonhttp.NewPlainClient(),
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/clients/internal/idle"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -325,7 +326,8 @@ func TestClient_IdleConnectionClosed(t *testing.T) {
 	const text = `write: {send: "{{.Key}} {{.Value}}", ok: OK}`
 	c := dial(t, text, address)
 	expect(t, c, write, "ok 7")
-	for end := time.Now().Add(time.Minute); c.(*client).connections["n1"].quiet(); time.Sleep(time.Millisecond) {
+	kept := c.(*client).connections["n1"]
+	for end := time.Now().Add(time.Minute); idle.Quiet(kept.conn, kept.in); time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("the client does not notice the end of its connection")
 		}

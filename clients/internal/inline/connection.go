@@ -9,8 +9,9 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"syscall"
 	"time"
+
+	"schism/clients/internal/idle"
 )
 
 // connection sends requests to one address, each exactly once. It does not use http.Transport,
@@ -56,7 +57,7 @@ func (c *connection) open(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if c.conn != nil && c.quiet() {
+	if c.conn != nil && idle.Quiet(c.conn, c.in) {
 		return nil
 	}
 	c.close()
@@ -67,21 +68,6 @@ func (c *connection) open(ctx context.Context) error {
 	c.conn, c.limit.R = conn, conn
 	c.in = bufio.NewReader(&c.limit)
 	return nil
-}
-
-// quiet reports whether the node has neither closed the connection nor sent anything since its last
-// answer.
-func (c *connection) quiet() bool {
-	raw, err := c.conn.(*net.TCPConn).SyscallConn()
-	if err != nil || c.in.Buffered() > 0 {
-		return false
-	}
-	var readErr error
-	err = raw.Read(func(fd uintptr) bool {
-		_, readErr = syscall.Read(int(fd), make([]byte, 1))
-		return true
-	})
-	return err == nil && errors.Is(readErr, syscall.EAGAIN)
 }
 
 func (c *connection) readLines(more conditions) (*answer, error) {
