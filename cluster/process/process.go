@@ -155,7 +155,9 @@ func (c *running) prepare(ctx context.Context, r Runtime) (err error) {
 			return err
 		}
 	}
-	if c.network != nil {
+	// The bundled store dials only the addresses that it is given, and keeps its connections. The look
+	// at its sockets in each proof is enough.
+	if c.network != nil && c.spec.Program.Binary != r.Agent {
 		c.network.serving.Go(func() { c.watchSockets(c.network.life) })
 	}
 	return nil
