@@ -13,6 +13,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 	"text/template"
 
 	"schism/cluster"
@@ -29,11 +30,28 @@ func (t Text) Render(v cluster.View) (string, error) {
 	return strictyaml.Expand(text), err
 }
 
+// parsed has the templates by their texts. A hunt executes the same few thousands of times.
+var parsed sync.Map
+
+func (t Text) parse() (*template.Template, error) {
+	if known, ok := parsed.Load(t); ok {
+		return known.(*template.Template), nil
+	}
+	one, err := template.New("text").Funcs(template.FuncMap{"list": list}).Parse(string(t))
+	if err == nil {
+		parsed.Store(t, one)
+	}
+	return one, err
+}
+
 func (t Text) execute(v cluster.View) (string, error) {
-	parsed, err := template.New("text").Funcs(template.FuncMap{"list": list}).Parse(string(t))
+	if !strings.Contains(string(t), "{{") {
+		return string(t), nil
+	}
+	one, err := t.parse()
 	var out strings.Builder
 	if err == nil {
-		err = parsed.Execute(&out, newNode(v))
+		err = one.Execute(&out, newNode(v))
 	}
 	if err != nil {
 		return "", &Error{err}
