@@ -10,6 +10,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"schism/internal/wait"
 )
 
 const (
@@ -39,7 +41,7 @@ func With(ctx context.Context, c *Clock) context.Context { return context.WithVa
 // Run keeps the clock up to date until ctx ends. After each beat it calls late with the delay of
 // that beat.
 func (c *Clock) Run(ctx context.Context, late func(time.Duration) error) error {
-	tick := time.NewTicker(beat)
+	tick := time.NewTimer(wait.Beat(beat))
 	defer tick.Stop()
 	last := time.Now()
 	c.reset(last)
@@ -50,6 +52,7 @@ func (c *Clock) Run(ctx context.Context, late func(time.Duration) error) error {
 			return nil
 		case <-tick.C:
 		}
+		tick.Reset(wait.Beat(beat))
 		c.now()
 		delay := time.Since(last) - beat
 		last = time.Now()

@@ -51,11 +51,11 @@ func TestStampAndRead(t *testing.T) {
 			got = append(got, fmt.Sprintf("%v %s %.18s %+v", l.At, l.Node, l.Text, *l.Kind))
 		}
 		want := []string{
-			"3.005s n1 no line break {Inside:1 Elsewhere:false}",
-			"2.005s n2 xxxxxxxxxxxxxxxxxx {Inside:1 Elsewhere:false}",
-			"2.005s n2 lost the leader n2 {Inside:2 Elsewhere:false}",
-			"1.005s n2 applied 1234 {Inside:1 Elsewhere:true}",
-			"1.005s n2 lost the leader n1 {Inside:2 Elsewhere:false}",
+			"3.01s n1 no line break {Inside:1 Elsewhere:false}",
+			"2.01s n2 xxxxxxxxxxxxxxxxxx {Inside:1 Elsewhere:false}",
+			"2.01s n2 lost the leader n2 {Inside:2 Elsewhere:false}",
+			"1.01s n2 applied 1234 {Inside:1 Elsewhere:true}",
+			"1.01s n2 lost the leader n1 {Inside:2 Elsewhere:false}",
 		}
 		if !slices.Equal(got, want) || e.Cut || e.Sampled {
 			t.Errorf("cut: %t, sampled: %t, lines:\n%s", e.Cut, e.Sampled, strings.Join(got, "\n"))

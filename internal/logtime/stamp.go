@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"schism/internal/logline"
+	"schism/internal/wait"
 )
 
 // File is in a run's directory. Each line has a time in microseconds since 1970, the size that a
@@ -19,7 +20,7 @@ import (
 const File = "logtimes.txt"
 
 // tick is how often the logs are looked at. So a stamp is up to this much later than its line.
-const tick = 5 * time.Millisecond
+const tick = 10 * time.Millisecond
 
 // Stamp notes the growth of those logs that exist now, until end is called.
 func Stamp(dir string, nodes []string) (end func() error) {
@@ -67,12 +68,13 @@ func (s *stamper) write(path string, stop <-chan struct{}) error {
 	if err != nil {
 		return err
 	}
-	out, ticker := bufio.NewWriter(file), time.NewTicker(tick)
-	defer ticker.Stop()
+	out, timer := bufio.NewWriter(file), time.NewTimer(wait.Beat(tick))
+	defer timer.Stop()
 	for {
 		s.noteGrowth(out)
 		select {
-		case <-ticker.C:
+		case <-timer.C:
+			timer.Reset(wait.Beat(tick))
 		case <-stop:
 			s.noteGrowth(out)
 			return errors.Join(out.Flush(), file.Close())

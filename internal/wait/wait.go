@@ -17,6 +17,12 @@ func For(ctx context.Context, span time.Duration) bool {
 	}
 }
 
+// Beat returns the time until the next multiple of period. Loops that wait for it wake together, in
+// all runs of this process, and waking the process costs more than most of their work.
+func Beat(period time.Duration) time.Duration {
+	return period - time.Duration(time.Now().UnixNano())%period
+}
+
 // Once calls act when cond holds, which it checks four times a second. It gives up when ctx ends.
 func Once(ctx context.Context, cond func() bool, act func()) {
 	for For(ctx, 250*time.Millisecond) {
