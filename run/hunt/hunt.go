@@ -77,6 +77,9 @@ type player func(ctx context.Context, s *scenario.Scenario, dir string, on *reus
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
 func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error {
+	// The heap of a hunt is small, and its runs make much garbage. The collector counts this memory,
+	// which nothing touches, and so runs far less often.
+	defer runtime.KeepAlive(make([]byte, 32<<20))
 	s, err := draw.Survey(draw.Base{
 		Path: state.File, Text: []byte(state.Text), Variant: state.Variant, Set: state.Set, Runtime: on,
 		Without: state.Without, With: state.With, Only: state.Only, Recipes: state.RecipeFiles, Flat: o.Flat,
