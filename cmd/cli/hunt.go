@@ -150,7 +150,10 @@ func huntSummary(s *hunt.State, dir string) string {
 		for _, text := range append(f.Messages(), status) {
 			b.WriteString(wrap(history.Plain(text), "  "))
 		}
-		file := filepath.Join(dir, f.Name+".yaml")
+		folder, file := filepath.Join(dir, f.Name), filepath.Join(dir, f.Name+".yaml")
+		if _, err := os.Stat(folder); err == nil {
+			fmt.Fprintf(&b, "  schism pack %s\n", checker.ShowPath(folder))
+		}
 		if text, err := os.ReadFile(file); err == nil {
 			fmt.Fprintf(&b, "  schism run %s\n", checker.ShowPath(file))
 			steps := leadingComment().ReplaceAllString(string(text), "") // it repeats the lines above

@@ -12,7 +12,7 @@ import (
 type sighting causes.Sighting
 
 func (f *Finding) asCause() causes.Finding {
-	return causes.Finding{Anomalies: f.Anomalies, Needs: f.Needs, Shows: f.Shows, Aliases: f.Aliases,
+	return causes.Finding{Anomalies: f.Anomalies, Has: f.Has, Needs: f.Needs, Shows: f.Shows, Aliases: f.Aliases,
 		LastWords: f.LastWords, Runs: f.Runs, Stage: f.Stage, Examined: f.Examined}
 }
 
@@ -41,6 +41,8 @@ func (s *State) Suspects(f *Finding) (names []string) {
 	}
 	return names
 }
+
+func (s *sighting) until(anomaly string) []string { return (*causes.Sighting)(s).Until(anomaly) }
 
 // size orders runs by how much there is to shrink. A hunt of an earlier version has no sightings.
 func (s *sighting) size() []int64 {

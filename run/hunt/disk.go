@@ -1,6 +1,8 @@
 package hunt
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -98,3 +100,34 @@ func sizeOf(dir string) (sum int64, err error) {
 	})
 	return sum, err
 }
+
+// copyFirst makes the folder of a finding a copy of its first run.
+func (fs findings) copyFirst(f *Finding) {
+	next := fs.path(f.Name + ".new") // a kill must not leave half a folder
+	err := cmp.Or(os.RemoveAll(next), link(fs.runDir(f.Runs[0]), next))
+	if err == nil {
+		err = move(next, fs.path(f.Name))
+	}
+	if err != nil {
+		fs.o.Say("! %s has no folder: %v", f.Name, errors.Join(err, os.RemoveAll(next)))
+	}
+}
+
+// link copies a directory. The copies of its files take no space if the disk has hard links.
+func link(from, to string) error {
+	return fs.WalkDir(os.DirFS(from), ".", func(path string, e fs.DirEntry, err error) error {
+		old, next := filepath.Join(from, path), filepath.Join(to, path)
+		switch {
+		case err != nil:
+			return err
+		case e.IsDir():
+			return os.Mkdir(next, 0o755)
+		case os.Link(old, next) == nil:
+			return nil
+		}
+		return copyFrom(old, 0, next)
+	})
+}
+
+// move puts a directory in the place of another one.
+func move(from, to string) error { return errors.Join(os.RemoveAll(to), os.Rename(from, to)) }

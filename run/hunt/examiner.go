@@ -120,14 +120,14 @@ func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) 
 		}
 		if t.last != nil {
 			next.describe(f.Anomalies[0], message(t.last, f.Anomalies[0]), causes.LastWords(t.last))
-			err = errors.Join(os.RemoveAll(e.path(f.Name)), os.Rename(e.foundDir(), e.path(f.Name)))
+			err = move(e.foundDir(), e.path(f.Name))
 		}
 		err = cmp.Or(err, e.write(&next, s))
 		if err != nil {
 			return
 		}
 		f.Failed, f.Of, f.Message, f.LastWords, f.Took = next.Failed, next.Of, next.Message, next.LastWords, t.longest
-		f.Recipe = next.Recipe
+		f.Recipe, f.Has = next.Recipe, next.Has
 		f.Shows = union(f.Anomalies[:1:1], t.usual()) // what is gone may have had anomalies of its own
 		for _, name := range t.shows {
 			if f.Stage == counting {

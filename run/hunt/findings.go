@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -11,6 +10,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/draw"
 )
 
@@ -114,8 +114,7 @@ func (fs findings) reassign() {
 		}
 	}
 	for _, f := range s.Findings {
-		first := f.Runs[0]
-		f.Runs = slices.DeleteFunc(f.Runs, func(n int) bool { return n != first && s.Seen[n] != nil && !s.Seen[n].Fixed })
+		fs.release(f)
 	}
 	for _, n := range slices.Sorted(maps.Keys(s.Seen)) {
 		if !s.Seen[n].Fixed {
@@ -129,6 +128,21 @@ func (fs findings) reassign() {
 	}
 }
 
+// release takes from a finding the runs that may belong to another one. Those from which it has
+// once started stay, unless they lack its faults.
+func (fs findings) release(f *Finding) {
+	s, first := fs.state, f.Runs[0]
+	f.Runs = slices.DeleteFunc(f.Runs, func(n int) bool {
+		seen := s.Seen[n]
+		if n == first || seen == nil {
+			return false
+		}
+		isFirst := slices.ContainsFunc(s.Findings, func(other *Finding) bool { return other.Runs[0] == n })
+		seen.Fixed = isFirst || seen.Fixed && f.asCause().Fits(seen.until(f.Anomalies[0]))
+		return !seen.Fixed
+	})
+}
+
 // simplify lets a finding start from the simplest of its runs. That saves most of the shrinking,
 // and such a run is less likely to have a second cause.
 func (fs findings) simplify(f *Finding) {
@@ -139,28 +153,18 @@ func (fs findings) simplify(f *Finding) {
 }
 
 // simplest returns the first run of a finding, or a simpler one from which it has not started yet.
+// That has no other kinds of faults: they may have another cause.
 func (fs findings) simplest(f *Finding) int {
 	seen, best := fs.state.Seen, f.Runs[0]
+	faults := func(n int) []string { return causes.Strongest(seen[n].until(f.Anomalies[0])) }
 	for _, n := range f.Runs {
 		if s := seen[n]; s != nil && !s.Fixed && slices.Contains(s.Anomalies, f.Anomalies[0]) &&
-			slices.Compare(s.size(), seen[best].size()) < 0 && exists(fs.runDir(n)) {
+			slices.Compare(s.size(), seen[best].size()) < 0 && causes.Subset(faults(n), faults(f.Runs[0])) &&
+			exists(fs.runDir(n)) {
 			best = n
 		}
 	}
 	return best
-}
-
-// absorb merges the findings that are still being examined, if a known one explains them as they
-// are now. One of them may have kept a need that only makes its anomaly more likely.
-func (fs findings) absorb(known *Finding) {
-	for _, f := range slices.Clone(fs.state.Findings) {
-		if f.Share == 0 || f == known || f.Examined {
-			continue
-		}
-		if now, err := fs.read(f); err == nil && known.asCause().Explains(f.Anomalies[0], f.LastWords, fs.traits(now)) {
-			fs.merge(f, known)
-		}
-	}
 }
 
 // merge makes a finding a part of one with the same cause.
@@ -177,8 +181,14 @@ func (fs findings) forget(f, known *Finding) {
 	fs.o.Say("%s seems to have the same cause as %s", f.Name, known.Name)
 	known.Runs = union(known.Runs, f.Runs)
 	fs.state.Findings = slices.DeleteFunc(fs.state.Findings, func(other *Finding) bool { return other == f })
-	if err := errors.Join(os.RemoveAll(fs.path(f.Name)), os.RemoveAll(fs.file(f))); err != nil {
-		fs.o.Say("! %v", err)
+	fs.remove(fs.path(f.Name), fs.file(f), fs.controlFile(f))
+}
+
+func (fs findings) remove(paths ...string) {
+	for _, path := range paths {
+		if err := os.RemoveAll(path); err != nil {
+			fs.o.Say("! %v", err)
+		}
 	}
 }
 

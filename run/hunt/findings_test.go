@@ -89,18 +89,6 @@ func TestHunt_SeveralCauses(t *testing.T) {
 	})
 }
 
-// It does not matter which of two findings is the first to know its needs.
-func TestAbsorb_MoreNeeds(t *testing.T) {
-	h := seenIn(t, buggy(on("lost-write", "kill")), "{pause: one, meanwhile: [{kill: one, for: 1s}]}")
-	first := h.state.Findings[0]
-	first.Share, first.Stage, first.Needs = 1, shrinkingSettings, []string{"partition", "kill"}
-	second := &Finding{Anomalies: first.Anomalies, Shows: first.Anomalies, Stage: first.Stage, Needs: []string{"kill"}}
-	h.state.Findings = append(h.state.Findings, second)
-	if h.findings().absorb(second); len(h.state.Findings) != 1 || !slices.Equal(second.Runs, []int{1}) {
-		t.Errorf("the findings are %v", described(h.state))
-	}
-}
-
 // Another workload alone makes no second finding, even before the first one is examined.
 func TestCause_OtherWorkload(t *testing.T) {
 	h := seenIn(t, buggy(on("dirty-read", "pause")), "{pause: one, for: 1s}")

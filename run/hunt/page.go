@@ -32,7 +32,7 @@ func (h *hunt) writePage() error {
 		row := report.HuntFinding{Anomaly: f.Anomalies[0], Message: f.Message, Others: f.Messages()[1:],
 			Often: h.state.Status(f), Recipe: f.Recipe,
 			Text: string(text), Control: string(control), Drawing: h.drawingOf(f, i)}
-		if dir := history.RunDir(h.path(f.Name)); exists(dir.Report()) {
+		if dir := history.RunDir(h.path(f.Name)); f.Failed > 0 && exists(dir.Report()) {
 			row.Reports = append(row.Reports, report.HuntReport{Name: "the smallest scenario", Page: f.Name + "/report.html"})
 		}
 		row.Reports = slices.Concat(row.Reports, h.reports("run", f.Runs), h.reports("earlier run", f.Earlier))

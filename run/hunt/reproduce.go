@@ -16,7 +16,7 @@ import (
 // come before the whole scenario if that episode has shown the anomaly, or if they are shorter.
 func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	whole := shrink.Change{Scenario: now.Scenario, What: "whether it comes back"}
-	candidates := append(slices.Collect(now.LastEpisode()), whole)
+	candidates := append(slices.Collect(now.OnlySuspect()), whole)
 	var best *shrink.Candidate
 	var most tally
 	for i := 0; i < len(candidates); i++ {

@@ -47,6 +47,8 @@ func (h *hunt) load(ctx context.Context, state *State) error {
 		if !exists(h.findings().file(f)) {
 			f.Examined = f.Examined && f.Of > 0 // a full disk may have prevented that
 			h.findings().writeFirst(f)
+		} else if !exists(h.path(f.Name)) {
+			h.findings().copyFirst(f)
 		}
 	}
 	h.update(func() {})

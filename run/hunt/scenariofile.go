@@ -10,6 +10,7 @@ import (
 	"schism/checker"
 	"schism/history"
 	"schism/internal/lazy"
+	"schism/nemesis"
 	"schism/run"
 	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/draw"
@@ -28,15 +29,17 @@ func (fs findings) read(f *Finding) (*shrink.Candidate, error) {
 		return nil, err
 	}
 	s, err := scenario.Parse(fs.Path, text)
-	return &shrink.Candidate{Scenario: s, Text: text[len(heading().Find(text)):]}, err
+	return &shrink.Candidate{Scenario: s, Text: text[len(heading().Find(text)):], Suspect: f.Suspect}, err
 }
 
 var heading = lazy.Regexp(`^(#.*\n)*`)
 
-// writeFirst writes the scenario of the first run of a finding.
+// writeFirst gives a finding the scenario and the files of its first run.
 func (fs findings) writeFirst(f *Finding) {
+	fs.copyFirst(f)
 	s, err := fs.scenarioOf(f.Runs[0], f.Anomalies[0])
 	if err == nil {
+		f.Suspect = s.Suspect
 		shrink.Fit(s.Scenario, fs.state.Learned.Startup)
 		s, err = shrink.Brief(s.Scenario)
 	}
@@ -52,12 +55,13 @@ func (fs findings) writeFirst(f *Finding) {
 // and these say which recipe the finding comes from.
 func (fs findings) write(f *Finding, s *shrink.Candidate) (err error) {
 	text := s.Text
+	s.Suspect, f.Has = f.Suspect, fs.traits(s)
 	if f.Stage > shrinkingFaults {
 		if text, err = s.WithoutUnusedNames(); err != nil {
 			return err
 		}
 	} else if seen := fs.state.Seen[f.Runs[0]]; seen != nil {
-		f.Recipe = cmp.Or(draw.LastRecipe(s.Scenario.Nemesis), seen.Recipe)
+		f.Recipe = cmp.Or(draw.LastRecipe(nemesis.Schedule{{Steps: []nemesis.Step{s.Blamed()}}}), seen.Recipe)
 	}
 	often := fmt.Sprintf("Run %d of a hunt found it. The hunt has not counted how often this file does.", f.Runs[0])
 	if counted := f.Anomalies[0]; f.Of > 0 {
@@ -84,18 +88,48 @@ func comment(text string) string {
 	return b.String() + line + "\n"
 }
 
-// scenarioOf returns the scenario of a run, with the faults that can have caused an anomaly. If
-// that is empty, it stands for any.
+// scenarioOf returns the scenario of a run, with the faults that can have caused an anomaly.
 func (fs findings) scenarioOf(n int, anomaly string) (*shrink.Candidate, error) {
 	dir := history.RunDir(fs.runDir(n))
+	stored, err := shrink.Load(dir)
+	if err != nil {
+		return nil, err
+	}
 	var proof *checker.Anomaly
 	if r, err := run.LoadResult(dir); err == nil {
-		if i := slices.IndexFunc(r.Anomalies, func(a checker.Anomaly) bool { return a.Name == anomaly }); i >= 0 {
-			proof = &r.Anomalies[i]
-		}
+		proof = proofOf(r, anomaly)
 	}
 	// If a system does not say who leads, its roles often go with the names of its nodes.
-	return shrink.Struck(dir, proof, !fs.Leads)
+	return stored.Struck(proof, !fs.Leads)
+}
+
+// proofOf returns the first anomaly with a name, or nil.
+func proofOf(r *checker.Result, anomaly string) *checker.Anomaly {
+	if i := slices.IndexFunc(r.Anomalies, func(a checker.Anomaly) bool { return a.Name == anomaly }); i >= 0 {
+		return &r.Anomalies[i]
+	}
+	return nil
+}
+
+// addTraits notes what a run had, as a whole and up to each of its anomalies. If it cannot be read,
+// no finding with needs explains it.
+func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
+	stored, err := shrink.Load(history.RunDir(fs.runDir(n)))
+	if err != nil {
+		return
+	}
+	until := func(proof *checker.Anomaly) []string {
+		if s, err := stored.Struck(proof, false); err == nil {
+			return fs.traits(s)
+		}
+		return nil
+	}
+	seen.Has, seen.Before = until(nil), make(map[string][]string)
+	for _, name := range seen.Anomalies {
+		if has := until(proofOf(r, name)); len(has) < len(seen.Has) {
+			seen.Before[name] = has
+		}
+	}
 }
 
 // traits returns what a cause may need of a scenario: the effects of its faults, and the paths of

@@ -75,7 +75,6 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 			f.Needs = causes.WithoutOptions(has)
 		}
 		f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
-		e.absorb(f)
 	})
 	return nil
 }

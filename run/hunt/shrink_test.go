@@ -23,18 +23,22 @@ func TestNarrow(t *testing.T) {
 
 // Runs in which a node crashes with another error do not count, so the comment must not claim them.
 func TestWrite_Crash(t *testing.T) {
-	h := &hunt{o: options(t, 1), state: new(State)}
+	h := seenIn(t, play)
+	now, err := compact([]byte("name: crash"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	for words, want := range map[string]string{
 		"panic: no log":   "# 7 of 10 runs of this file found crashed-node with this error.\n",
 		"became follower": "# 7 of 10 runs of this file found crashed-node.\n",
 	} {
 		f := &Finding{Name: "crashed-node-1", Anomalies: []string{checker.CrashedNode}, Runs: []int{1}, Failed: 7, Of: 10,
 			LastWords: []string{words}}
-		if err := h.findings().write(f, new(shrink.Candidate)); err != nil {
+		if err := h.findings().write(f, now); err != nil {
 			t.Fatal(err)
 		}
-		if text, err := os.ReadFile(h.findings().file(f)); err != nil || !strings.HasSuffix(string(text), want) {
-			t.Errorf("the file is %q, want the end %q; error: %v", text, want, err)
+		if text, err := os.ReadFile(h.findings().file(f)); err != nil || !strings.Contains(string(text), want) {
+			t.Errorf("the file is %q, want the line %q; error: %v", text, want, err)
 		}
 	}
 }

@@ -62,8 +62,10 @@ type Finding struct {
 	Runs      []int             `json:"runs"`             // that found it; its scenario comes from the first
 	// LastWords are those of the nodes that crashed, if one of its anomalies is a crash.
 	LastWords []string `json:"last_words,omitempty"`
-	// Recipe has written the last fault of its scenario; without faults, it is that of its run. It may
-	// change while the faults shrink. It is empty if an earlier version made the finding.
+	// Suspect names the fault that its proof points to. If its scenario lacks that, it is the last one.
+	Suspect string `json:"suspect,omitempty"`
+	// Recipe has written that fault; without faults, it is that of its run. It may change while the
+	// faults shrink. It is empty if an earlier version made the finding.
 	Recipe string `json:"recipe,omitempty"`
 	// Earlier are the runs that had used the cluster of the first one. Their faults may be a cause.
 	Earlier []int `json:"earlier,omitempty"`
@@ -87,6 +89,8 @@ type Finding struct {
 	// Failed of Of runs of its scenario, as it is now, found the first anomaly.
 	Failed int `json:"failed"`
 	Of     int `json:"of"`
+	// Has are the kinds of faults and the settings of its scenario. It needs no others.
+	Has []string `json:"has,omitempty"`
 	// Needs are the kinds of faults and the settings that its scenario is known to need. Shows are the
 	// anomalies of that scenario, and Aliases those of the findings that were merged into this one.
 	Needs   []string `json:"needs,omitempty"`

@@ -38,7 +38,7 @@ func TestStuck_ShrinksQuickly(t *testing.T) {
 		h, whole := stuckAfter(t, "kill", "")
 		f := h.state.Findings[0]
 		h.o.Show = func(State) {
-			if f.Failed > *whole || exists(h.path(f.Name)) && *whole == 0 {
+			if f.Failed > *whole {
 				t.Errorf("%d runs have proved it, but: %s", *whole, f.Often())
 			}
 		}

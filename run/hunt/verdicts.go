@@ -141,9 +141,7 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	for before := n - earlier; before < n; before++ {
 		seen.Earlier = append(seen.Earlier, before)
 	}
-	if s, err := h.findings().scenarioOf(n, ""); err == nil { // else no finding with needs explains it
-		seen.Has = h.findings().traits(s)
-	}
+	h.findings().addTraits(seen, n, r)
 	return seen
 }
 

@@ -2,8 +2,9 @@
 // changes nothing.
 //
 // A hunt sees no causes, only what a run had and what it showed. So a finding explains an anomaly
-// if it causes one like it, and the run had every trait that its smallest scenario needs. A second
-// cause with the same anomaly shows in a run that lacks one of these. These rules refine that:
+// if it causes one like it, and the run had by then every trait that its smallest scenario needs. A
+// second cause with the same anomaly shows in a run that lacks one of these. These rules refine
+// that:
 //
 //   - Faults with the same effect count as one, and a fault has the effects of those that it
 //     includes. Incidental faults do not count beside others. nemesis.Traits has all three.
@@ -11,11 +12,15 @@
 //   - A finding that needs a feature of the workload, such as retry, is matched by that alone.
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
-//   - Until its needs are known, a finding gets the runs that show its first anomaly.
-//   - Two findings are one if they need the same faults, and share an anomaly.
+//   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
+//     fault with its scenario. They move on when it turns out to need what they lack.
+//   - A finding that needs a kill gets runs with a power loss only after one of them has shrunk to
+//     that kill.
+//   - Two findings are one if they need the same faults, and share an anomaly. If one needs more
+//     faults than the other, both stay.
 //
 // So a bug that both a partition and a kill can show is two findings. And two bugs with the same
-// anomaly are one finding if one of them needs all faults of the other.
+// anomaly may be one finding if one of them needs all faults of the other.
 package causes
 
 import (
@@ -35,14 +40,24 @@ type Sighting struct {
 	After     time.Duration     `json:"after"`                // the time of the hunt
 	Took      time.Duration     `json:"took,omitempty"`       // the length of its history
 	Recipe    string            `json:"recipe,omitempty"`     // of the whole run
-	// Fixed runs have given a finding its scenario, and stay with it. The others move when the hunt
-	// learns what the findings need.
+	// Before has the traits up to an anomaly, if other faults struck after it.
+	Before map[string][]string `json:"before,omitempty"`
+	// Fixed runs have given a finding its scenario, and stay with it while they have its faults. The
+	// others move whenever the hunt learns what the findings need.
 	Fixed bool `json:"fixed,omitempty"`
+}
+
+// Until returns the traits that can have caused an anomaly.
+func (s *Sighting) Until(anomaly string) []string {
+	if has, fewer := s.Before[anomaly]; fewer {
+		return has
+	}
+	return s.Has
 }
 
 // Finding is what this package needs of a hunt.Finding, which describes the fields.
 type Finding struct {
-	Anomalies, Needs, Shows, Aliases, LastWords []string
+	Anomalies, Has, Needs, Shows, Aliases, LastWords []string
 
 	Runs     []int
 	Stage    int // from stage 1 on, its needs are known
@@ -74,9 +89,24 @@ func (f Finding) Explains(anomaly string, lastWords, has []string) bool {
 		return slices.ContainsFunc(slices.Concat(f.Shows, f.Aliases), like) && Subset(f.Needs, has) ||
 			like(f.Anomalies[0]) && f.ofFeature(has)
 	case f.Examined: // it did not come back
-		return anomaly == f.Anomalies[0]
+		return anomaly == f.Anomalies[0] && f.Fits(has)
 	}
-	return slices.Contains(f.Anomalies, anomaly)
+	return slices.Contains(f.Anomalies, anomaly) && f.Fits(has)
+}
+
+// Fits reports whether a run with these traits may have what the finding needs.
+func (f Finding) Fits(has []string) bool {
+	if f.known() {
+		return Subset(OfFaults(f.Needs), has) || f.ofFeature(has)
+	}
+	ours, theirs := Strongest(f.Has), Strongest(has)
+	return len(ours) == 0 || len(theirs) == 0 || Overlap(ours, theirs)
+}
+
+// sameError reports whether an anomaly is a crash with the very error of the finding.
+func (f Finding) sameError(anomaly string, lastWords []string) bool {
+	same, sure := SameCrash(f.LastWords, lastWords)
+	return same && sure && anomaly == checker.CrashedNode
 }
 
 // ofFeature reports whether the finding needs clients that do something special, and a run has such
@@ -86,16 +116,32 @@ func (f Finding) ofFeature(has []string) bool {
 	return len(features) > 0 && Subset(features, has)
 }
 
-// Cause returns the finding that explains an anomaly, and that the hunt knows best; or -1.
+// Cause returns the finding that explains an anomaly, or -1. Of several, it takes the one that is
+// known to need most, and then the one that the hunt knows best.
 func (fs Findings) Cause(anomaly string, in *Sighting) int {
 	best := -1
+	rank := func(f Finding) []int { return []int{min(f.Stage, 1), len(OfFaults(f.Needs)), f.Stage} }
 	for i, f := range fs.All {
-		explains := f.Explains(anomaly, in.LastWords, in.Has) && f.mayClaim(anomaly, in)
-		if (explains || fs.resembles(f, anomaly, in)) && (best < 0 || f.Stage > fs.All[best].Stage) {
+		explains := f.Explains(anomaly, in.LastWords, in.Until(anomaly)) && f.mayClaim(anomaly, in) &&
+			!fs.mayHide(f, anomaly, in)
+		if (explains || fs.resembles(f, anomaly, in)) && (best < 0 || slices.Compare(rank(f), rank(fs.All[best])) > 0) {
 			best = i
 		}
 	}
 	return best
+}
+
+// mayHide reports whether a run has a harsher fault than the finding needs, and no run with that
+// fault has shrunk to the finding yet.
+func (fs Findings) mayHide(f Finding, anomaly string, in *Sighting) bool {
+	has, tried := in.Until(anomaly), slices.Clone(f.Needs)
+	for _, n := range f.Runs {
+		if s := fs.Seen(n); s != nil && s.Fixed {
+			tried = append(tried, s.Until(anomaly)...)
+		}
+	}
+	return !f.sameError(anomaly, in.LastWords) && !f.ofFeature(has) &&
+		slices.ContainsFunc(f.Needs, func(need string) bool { return !Subset(beyond(need, has), tried) })
 }
 
 // mayClaim keeps a finding with unknown needs from the runs that lack its own anomaly. Its first
@@ -111,12 +157,12 @@ func (f Finding) hasSymptom(anomaly string) bool { return symptom(anomaly) == sy
 func (fs Findings) resembles(f Finding, anomaly string, in *Sighting) bool {
 	first := fs.Seen(f.Runs[0])
 	return !f.known() && !f.Examined && f.Anomalies[0] != anomaly && f.hasSymptom(anomaly) &&
-		first != nil && Subset(OfFaults(Essential(first.Has)), in.Has)
+		first != nil && Subset(OfFaults(Essential(first.Until(f.Anomalies[0]))), in.Until(anomaly))
 }
 
-// Same returns another finding that explains the smallest scenario of finding i, or -1. That
-// scenario has these traits. Any of its anomalies is enough if both need the same faults: a cause
-// often has several.
+// Same returns another finding that has the cause of finding i, or -1. The smallest scenario of i
+// has these traits. Both must need the same faults, unless an error or a feature decides. Any of
+// its anomalies is enough then: a cause often has several.
 func (fs Findings) Same(i int, has []string) int {
 	f := fs.All[i]
 	for k, other := range fs.All {
@@ -124,8 +170,10 @@ func (fs Findings) Same(i int, has []string) int {
 			continue
 		}
 		explained := func(anomaly string) bool { return other.Explains(anomaly, f.LastWords, has) }
-		sameFaults := len(other.Needs) > 0 && Subset(OfFaults(has), other.Needs)
-		if explained(f.Anomalies[0]) || sameFaults && slices.ContainsFunc(f.Shows, explained) {
+		sameFaults := Subset(OfFaults(has), other.Needs)
+		decided := other.ofFeature(has) || other.sameError(f.Anomalies[0], f.LastWords)
+		if (sameFaults || decided) && explained(f.Anomalies[0]) ||
+			sameFaults && len(other.Needs) > 0 && slices.ContainsFunc(f.Shows, explained) {
 			return k
 		}
 	}
@@ -133,14 +181,16 @@ func (fs Findings) Same(i int, has []string) int {
 }
 
 // Suspects returns the findings of which f, at index i, may be only another symptom. While its
-// needs are unknown, each of its runs has theirs. Later, they came first and need the same faults.
+// needs are unknown, each of its runs has theirs. Later, they came first and need the same faults,
+// or they show its anomaly with a part of its faults.
 func (fs Findings) Suspects(f Finding, i int) []int {
 	var all []int
 	for k, other := range fs.All {
 		lacks := func(n int) bool { return fs.Seen(n) == nil || !Subset(other.Needs, fs.Seen(n).Has) }
 		switch {
 		case !other.known():
-		case !f.known() && !slices.ContainsFunc(f.Runs, lacks), f.known() && k < i && sameNeeds(other, f):
+		case !f.known() && !slices.ContainsFunc(f.Runs, lacks), f.known() && k < i && sameNeeds(other, f),
+			f.known() && other.partOf(f):
 			all = append(all, k)
 		}
 	}
@@ -150,6 +200,13 @@ func (fs Findings) Suspects(f Finding, i int) []int {
 			return Subset(less, more) && !Subset(more, less)
 		})
 	})
+}
+
+// partOf reports whether the finding shows an anomaly of another one with fewer of its faults.
+func (f Finding) partOf(other Finding) bool {
+	ours, theirs := Strongest(f.Needs), Strongest(other.Needs)
+	explained := func(anomaly string) bool { return f.Explains(anomaly, other.LastWords, other.Needs) }
+	return len(ours) < len(theirs) && Subset(ours, theirs) && slices.ContainsFunc(other.Shows, explained)
 }
 
 // sameNeeds reports whether two findings need the same faults and features, and at least one.

@@ -69,3 +69,23 @@ func Essential(traits []string) []string {
 func Subset(part, all []string) bool {
 	return !slices.ContainsFunc(part, func(one string) bool { return !slices.Contains(all, one) })
 }
+
+// Overlap reports whether two lists share an element.
+func Overlap(a, b []string) bool {
+	return slices.ContainsFunc(a, func(one string) bool { return slices.Contains(b, one) })
+}
+
+// Strongest returns the essential faults among some traits. A power loss stands for its kill.
+func Strongest(traits []string) []string {
+	faults := OfFaults(Essential(traits))
+	return slices.DeleteFunc(slices.Clone(faults), func(milder string) bool { return len(beyond(milder, faults)) > 0 })
+}
+
+// beyond returns the traits that stop a node as a milder fault does, and also drop some of its
+// data. They have bugs of their own, which those of the milder fault must not hide.
+func beyond(milder string, traits []string) []string {
+	return slices.DeleteFunc(slices.Clone(traits), func(trait string) bool {
+		k, _ := nemesis.Find(trait)
+		return k.Traits.Includes != milder || k.Form.Class != nemesis.StopsNodes || k.Form.Text == "" || k.Traits.MayExit
+	})
+}

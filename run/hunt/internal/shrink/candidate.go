@@ -4,7 +4,7 @@
 // A finding starts from Struck: the scenario of its run, without the faults that struck only after
 // the anomaly. The hunt then asks for changes in this order:
 //
-//   - LastEpisode and InRounds make the anomaly come back sooner and more often. An episode is a
+//   - OnlySuspect and InRounds make the anomaly come back sooner and more often. An episode is a
 //     fault with all steps inside it.
 //   - FewerFaults removes all faults, then halves of the episodes, then single faults and waits for
 //     moments. Then it makes faults milder, and removes features of the workload, such as retry.
@@ -32,6 +32,9 @@ import (
 type Candidate struct {
 	Scenario *scenario.Scenario
 	Text     []byte // its shortest form
+	// Suspect names the fault that most likely caused the anomaly. If no step has this name, it is the
+	// last fault.
+	Suspect string
 }
 
 // Brief writes a scenario in its shortest form. All steps keep their names.
@@ -41,7 +44,7 @@ func Brief(s *scenario.Scenario) (*Candidate, error) {
 	}
 	s.Description = ""
 	text, err := s.Brief()
-	return &Candidate{s, text}, err
+	return &Candidate{Scenario: s, Text: text}, err
 }
 
 // WithoutUnusedNames returns the text without the names to which no step refers.

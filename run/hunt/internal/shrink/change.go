@@ -32,6 +32,7 @@ type draft struct {
 	before   *scenario.Scenario // for its settings; no edit changes them here
 	doc      *yaml.Node         // edits change the settings here
 	schedule nemesis.Schedule   // takes the place of the one in doc
+	suspect  string             // see Candidate
 }
 
 func newDraft(text []byte) (*draft, error) {
@@ -42,7 +43,7 @@ func newDraft(text []byte) (*draft, error) {
 	for i := range s.Nemesis {
 		s.Nemesis[i].Sequence = true // an edit may leave any number of steps
 	}
-	return &draft{s, fields(text), s.Nemesis}, nil
+	return &draft{before: s, doc: fields(text), schedule: s.Nemesis}, nil
 }
 
 // fields returns the mapping of a text that has been read as a scenario.
@@ -101,6 +102,7 @@ func (c *Candidate) changes(list func(*draft) []edit) iter.Seq[Change] {
 			if err != nil {
 				return
 			}
+			d.suspect = c.Suspect
 			edits := list(d)
 			if i == len(edits) {
 				return

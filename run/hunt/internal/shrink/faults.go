@@ -13,11 +13,11 @@ import (
 )
 
 // FewerFaults returns changes that remove faults, the boldest first: all of them, all episodes but
-// the last, halves of the episodes, and then single faults. The features of the workload for which
-// free is true come last.
+// the suspect, halves of the episodes, and then single faults. The features of the workload for
+// which free is true come last.
 func (c *Candidate) FewerFaults(free func(path string) bool) iter.Seq[Change] {
 	return c.changes(func(d *draft) []edit {
-		edits := append(d.withoutAll(), d.onlyLast()...)
+		edits := slices.Concat(d.withoutAll(), d.onlyRecipe(), d.onlyEpisode())
 		for _, some := range halves(d.episodes())[1:] {
 			edits = append(edits, d.without(slices.Concat(some...)...))
 		}
@@ -26,9 +26,32 @@ func (c *Candidate) FewerFaults(free func(path string) bool) iter.Seq[Change] {
 	})
 }
 
-// LastEpisode returns the change that removes all other episodes, if there are any. A scenario ends
-// where its anomaly showed, so the last one is the most likely cause.
-func (c *Candidate) LastEpisode() iter.Seq[Change] { return c.changes((*draft).onlyLast) }
+// OnlySuspect returns the change that keeps only the faults around the suspect, if there are
+// others: those that its recipe wrote together with it, or else its episode.
+func (c *Candidate) OnlySuspect() iter.Seq[Change] {
+	return c.changes(func(d *draft) []edit {
+		edits := append(d.onlyRecipe(), d.onlyEpisode()...)
+		return edits[:min(1, len(edits))]
+	})
+}
+
+// Blamed returns the step of the suspect. It has no fault if the scenario has none.
+func (c *Candidate) Blamed() nemesis.Step {
+	d := draft{schedule: c.Scenario.Nemesis, suspect: c.Suspect}
+	if step := d.blamed(); step != nil {
+		return *step
+	}
+	return nemesis.Step{}
+}
+
+// Without returns the change that removes all faults with one of these effects, if others remain.
+func (c *Candidate) Without(effects []string) iter.Seq[Change] {
+	return c.changes(func(d *draft) []edit {
+		return d.keep(slices.DeleteFunc(slices.Concat(d.episodes()...), func(step *nemesis.Step) bool {
+			return causes.Overlap(causes.Effects(step.Fault.Kind()), effects)
+		}))
+	})
+}
 
 // Controls returns the changes that may remove the cause of an anomaly: one fault, all of them, or
 // a setting. Fewer clients or checks would only hide it, and another command or client would test
@@ -71,12 +94,57 @@ func (d *draft) setRounds(times int) {
 	}
 }
 
-func (d *draft) onlyLast() []edit {
-	all := d.episodes()
-	if len(all) < 2 {
+// blamed returns the suspect, or nil without faults.
+func (d *draft) blamed() (step *nemesis.Step) {
+	for _, step = range slices.Concat(d.episodes()...) {
+		if step.Name == d.suspect && d.suspect != "" {
+			break
+		}
+	}
+	return step
+}
+
+// onlyEpisode keeps the episode of the suspect.
+func (d *draft) onlyEpisode() []edit {
+	for _, episode := range d.episodes() {
+		if slices.Contains(episode, d.blamed()) {
+			return d.keep(episode)
+		}
+	}
+	return nil
+}
+
+// onlyRecipe keeps the faults between the two recoveries around the suspect. A recipe ends with one.
+func (d *draft) onlyRecipe() []edit {
+	blamed := d.blamed()
+	for i := range d.schedule {
+		var faults []*nemesis.Step
+		for _, p := range placesIn(&d.schedule[i].Steps) {
+			if step := p.step(); step.Fault != nil {
+				faults = append(faults, step)
+			} else if step.Until == nemesis.UntilRecovered && p.list == &d.schedule[i].Steps {
+				if slices.Contains(faults, blamed) {
+					break
+				}
+				faults = nil
+			}
+		}
+		if slices.Contains(faults, blamed) {
+			return d.keep(faults)
+		}
+	}
+	return nil
+}
+
+// keep removes all faults but some, unless that leaves none or all.
+func (d *draft) keep(some []*nemesis.Step) []edit {
+	others := slices.DeleteFunc(slices.Concat(d.episodes()...), func(step *nemesis.Step) bool {
+		return slices.Contains(some, step)
+	})
+	if len(some) == 0 || len(others) == 0 {
 		return nil
 	}
-	return []edit{d.without(slices.Concat(all[:len(all)-1]...)...)}
+	return []edit{d.without(others...)}
 }
 
 func (d *draft) withoutAll() []edit {

@@ -171,7 +171,7 @@ func TestFewerFaults_AnyStep(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			walk(&Candidate{c.Scenario, text}, 0)
+			walk(&Candidate{Scenario: c.Scenario, Text: text}, 0)
 		}
 	}
 	walk(ofSteps(t, `{ask: {f: write, key: x, at: leader, name: w}}, {run: "true", at: n2},

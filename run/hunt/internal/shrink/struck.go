@@ -7,27 +7,36 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/judge"
 	"schism/history"
 	"schism/nemesis"
 	"schism/scenario"
 )
 
+// Run is a stored run that has found something.
+type Run struct {
+	text []byte // of its scenario
+	past *history.History
+}
+
+// Load reads the run in a directory.
+func Load(dir history.RunDir) (r Run, err error) {
+	if r.text, err = os.ReadFile(dir.Scenario()); err == nil {
+		r.past, err = history.Load(dir.History())
+	}
+	return r, err
+}
+
 // Struck returns the scenario of a run without the faults that had not struck when an anomaly was
 // proved, or when the run ended if proof is nil. They cannot be a cause. With byName, faults of
 // `one` name the node that they struck.
-func Struck(dir history.RunDir, proof *checker.Anomaly, byName bool) (*Candidate, error) {
-	text, err := os.ReadFile(dir.Scenario())
-	if err != nil {
-		return nil, err
-	}
-	h, err := history.Load(dir.History())
-	if err != nil {
-		return nil, err
-	}
+func (r Run) Struck(proof *checker.Anomaly, byName bool) (*Candidate, error) {
+	text, h := r.text, r.past
 	d, err := newDraft(text)
 	if err != nil {
 		return nil, err
 	}
+	suspect := suspectOf(d.before, h, proof)
 	if len(d.schedule) > 0 {
 		d.keepStruck(h, provedAt(h, proof), byName)
 	}
@@ -38,7 +47,25 @@ func Struck(dir history.RunDir, proof *checker.Anomaly, byName bool) (*Candidate
 	if err != nil {
 		return nil, err
 	}
-	return Brief(s)
+	c, err := Brief(s)
+	c.Suspect = suspect
+	return c, err
+}
+
+// suspectOf returns the name of the fault that the report blames first, or "" if the last fault is
+// the best guess. That is so if the anomaly has stopped the run, unless it is a write that was lost
+// long before a client missed it.
+func suspectOf(s *scenario.Scenario, h *history.History, proof *checker.Anomaly) string {
+	if proof == nil || h.Halted != nil && proof.Name != checker.LostWrite {
+		return ""
+	}
+	blamed := judge.Causes(h, *proof)
+	for _, p := range s.Nemesis.Faults(s.Workload.Duration) {
+		if len(blamed) > 0 && p.Place() == blamed[0].Resolved().Step {
+			return p.What.Name
+		}
+	}
+	return ""
 }
 
 // keepStruck removes the faults that had not struck at a time.
@@ -78,15 +105,16 @@ func nameOne(fault *nemesis.Step, chosen, nodes []string) {
 }
 
 // provedAt returns when the last operation of a proof was over. It is never if the proof rests on
-// more: that a write is lost, and not only missing, shows at the end of the run.
+// more, as that of a lost write does unless it ends with the operation that missed the write.
 func provedAt(h *history.History, a *checker.Anomaly) (at time.Duration) {
 	const never = math.MaxInt64
-	if a == nil || a.Name == checker.LostWrite || len(a.Ops) == 0 || len(a.Events) > 0 {
+	if a == nil || len(a.Ops) == 0 || len(a.Events) > 0 ||
+		a.Name == checker.LostWrite && (len(a.Ops) == 1 || a.Focus != slices.Max(a.Ops)) {
 		return never
 	}
 	for _, call := range a.Ops {
 		o := h.Operation(call)
-		if o == nil { // a final read
+		if o == nil {
 			return never
 		}
 		at = max(at, o.CallTime, o.ReturnTime)

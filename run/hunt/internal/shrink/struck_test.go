@@ -13,7 +13,7 @@ import (
 )
 
 // stored returns a run of a schedule in which the first faults struck these nodes.
-func stored(t *testing.T, schedule string, struck ...string) history.RunDir {
+func stored(t *testing.T, schedule string, struck ...string) Run {
 	text := []byte("name: found\ncluster: {nodes: 5}\nworkload: {duration: 1m}\nnemesis: " + schedule)
 	s, err := scenario.Parse("", text)
 	if err != nil {
@@ -35,12 +35,16 @@ func stored(t *testing.T, schedule string, struck ...string) history.RunDir {
 	if err := errors.Join(rec.Close(), os.WriteFile(dir.Scenario(), text, 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	return dir
+	r, err := Load(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
 }
 
 // What had not struck when a run ended is not a part of the scenario that shrinks.
 func TestStruck(t *testing.T) {
-	left, err := Struck(stored(t, `
+	left, err := stored(t, `
   - at: 1s
     sequence:
       - partition: [leader, rest]
@@ -48,7 +52,7 @@ func TestStruck(t *testing.T) {
       - {kill: leader, for: 1s}
   - at: 3s
     sequence: [{kill: leader, for: 1s}, {wait: 1s}]
-`, "n1", "n2"), nil, false)
+`, "n1", "n2").Struck(nil, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,13 +63,13 @@ func TestStruck(t *testing.T) {
 
 // A fault of `one` stays with its node, unless a smaller cluster lacks that.
 func TestStruck_ByName(t *testing.T) {
-	dir := stored(t, "[{sequence: [{kill: one, for: 1s}, {pause: one, for: 1s}, {partition: [one, rest], for: 1s}]}]",
+	r := stored(t, "[{sequence: [{kill: one, for: 1s}, {pause: one, for: 1s}, {partition: [one, rest], for: 1s}]}]",
 		"n2", "n5", "n1")
 	for byName, faults := range map[bool][]string{
 		true:  {"kill: n2", "pause: one", "partition: [n1, rest]"},
 		false: {"kill: one", "pause: one", "partition: [one, rest]"},
 	} {
-		left, err := Struck(dir, nil, byName)
+		left, err := r.Struck(nil, byName)
 		if err != nil {
 			t.Fatal(err)
 		}
