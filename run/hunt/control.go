@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -9,59 +10,101 @@ import (
 	"schism/run/hunt/internal/shrink"
 )
 
-// controlRuns returns how many valid runs in a row make a control. A scenario that still has the
-// cause passes them once in twenty times. It returns 0 if the anomaly is too rare for that.
-func (f *Finding) controlRuns() int {
+// controlRuns returns how many valid runs in a row make a control for a scenario that failed so
+// often. One that still has the cause passes them once in twenty times. It returns 0 if the anomaly
+// is too rare for that. A few runs may have been lucky, so it assumes that the next one is valid.
+func controlRuns(failed, of int) int {
 	const least, most, luck = 5, 30, 0.05
+	if of < lastCheck {
+		of++
+	}
 	for runs := least; runs <= most; runs++ {
-		if math.Pow(1-float64(f.Failed)/float64(f.Of), float64(runs)) <= luck {
+		if math.Pow(1-float64(failed)/float64(of), float64(runs)) <= luck {
 			return runs
 		}
 	}
 	return 0
 }
 
-// control looks for a scenario that is valid, and differs as little as possible from that of the
-// finding. This ends the examination.
-func (e *examiner) control(ctx context.Context, f *Finding, now *shrink.Candidate) error {
-	runs := f.controlRuns()
-	if runs == 0 {
-		e.o.Say("%s has no control: its own scenario is valid too often", f.Name)
-		e.update(func() { f.Examined = true })
-		return nil
+// control gives a finding its control, which makes it ready. After the count, it tests the control
+// again if that needs more runs. This ends the examination.
+func (e *examiner) control(ctx context.Context, f *Finding, now *shrink.Candidate) (err error) {
+	runs, last := controlRuns(f.Failed, f.Of), f.Stage == controlling
+	c, t, err := e.findControl(ctx, f, now, runs)
+	if err != nil {
+		return err
 	}
-	for c := range now.Controls() {
-		if slices.Contains(f.Rejected, attemptOf(c)) {
-			continue
+	e.update(func() {
+		switch {
+		case c.Scenario != nil:
+			err = e.writeControl(f, c, t)
+		case runs == 0:
+			e.o.Say("%s has no control: its own scenario is valid too often", f.Name)
+		case !f.Ready || f.Control != "":
+			e.o.Say("%s has no control: without any one fault or setting, it is not valid %d times", f.Name, runs)
 		}
+		if c.Scenario == nil {
+			f.Control = ""
+			e.remove(e.controlFile(f))
+		}
+		f.Ready, f.Examined = err == nil, last && err == nil
+		if last {
+			f.Rejected = nil
+		}
+	})
+	return err
+}
+
+// improve is adopt for a finding that may have a control. It then needs one for the new scenario,
+// so the two files always belong together.
+func (e *examiner) improve(
+	ctx context.Context, f *Finding, s *shrink.Candidate, t tally, also func(),
+) (done bool, err error) {
+	if f.Control == "" {
+		return true, e.adopt(f, s, t, also)
+	}
+	c, valid, err := e.findControl(ctx, f, s, controlRuns(t.found, t.runs))
+	if err != nil || c.Scenario == nil {
+		return false, err
+	}
+	failed := e.adopt(f, s, t, func() {
+		also()
+		err = e.writeControl(f, c, valid)
+	})
+	return true, cmp.Or(failed, err)
+}
+
+// findControl looks for a scenario that is valid so many times, and differs as little as possible
+// from one that fails. It has no scenario if there is none.
+func (e *examiner) findControl(
+	ctx context.Context, f *Finding, now *shrink.Candidate, runs int,
+) (none shrink.Change, t tally, err error) {
+	all := slices.Collect(now.Controls())
+	if i := slices.IndexFunc(all, func(c shrink.Change) bool { return c.What == f.Control }); i > 0 {
+		all[0], all[i] = all[i], all[0]
+	}
+	for _, c := range all {
 		e.locked(func() { // such runs are not valid, so they cannot make a control
 			e.ends.anomaly = f.Anomalies[0]
 			if f.stuck() {
 				e.ends.giveUp = 3 * e.state.Learned.usualRecovery(c.Scenario)
 			}
+			shrink.Fit(c.Scenario, e.state.Learned.Startup)
 		})
-		t, err := e.repeat(ctx, f, c.Scenario, "a control "+c.What, func(t tally) int {
-			if t.valid+t.vacuous < t.runs || t.vacuous > runs/2 {
+		t, err = e.repeat(ctx, f, c.Scenario, "a control "+c.What, func(t tally) int {
+			if t.valid+t.vacuous+t.cut < t.runs || t.vacuous > runs/2 {
 				return 0
 			}
 			return runs - t.valid
 		})
-		if err != nil {
-			return err
+		if err != nil || runs > 0 && t.valid >= runs && t.valid+t.vacuous+t.cut == t.runs {
+			return c, t, err
 		}
-		if t.valid < runs {
-			e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
-			continue
+		if err = e.keepIfOther(f, c, t); err != nil {
+			break
 		}
-		if err := e.writeControl(f, c, t); err != nil {
-			return err
-		}
-		e.update(func() { f.Examined, f.Control, f.Rejected = true, c.What, nil })
-		return nil
 	}
-	e.o.Say("%s has no control: without any one fault or setting, it is not valid %d times", f.Name, runs)
-	e.update(func() { f.Examined, f.Rejected = true, nil })
-	return nil
+	return none, t, err
 }
 
 func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {
@@ -73,11 +116,14 @@ func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {
 	if err != nil {
 		return err
 	}
-	outcome := fmt.Sprintf("all of %d runs were valid", t.runs)
-	if t.vacuous > 0 {
-		outcome = fmt.Sprintf("%d runs were valid, and %d vacuous", t.valid, t.vacuous)
+	outcome := fmt.Sprintf("all of %d runs were valid", t.valid)
+	if t.valid < t.runs {
+		outcome = fmt.Sprintf("%d runs were valid, and %d proved nothing", t.valid, t.runs-t.valid)
 	}
-	e.o.Say("%s has a control: %s, %s", f.Name, c.What, outcome)
+	if f.Control != c.What {
+		e.o.Say("%s has a control: %s, %s", f.Name, c.What, outcome)
+	}
+	f.Control = c.What
 	head := comment(fmt.Sprintf("The control of %s.yaml: %s, %s.", f.Name, c.What, outcome))
 	return replace(e.controlFile(f), append([]byte(head), text...))
 }

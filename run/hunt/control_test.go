@@ -33,8 +33,9 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 			}
 			return r, err
 		}
-		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}}
+		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Stage: counting}
 		h := seenIn(t, play)
+		h.state.Findings = []*Finding{f}
 		if err := errors.Join(h.examiner.count(t.Context(), f, now), h.examiner.control(t.Context(), f, now)); err != nil {
 			t.Fatal(err)
 		}
@@ -54,7 +55,8 @@ func TestControl_TooRare(t *testing.T) {
 		t.Fatal(err)
 	}
 	for failed, want := range map[int]string{0: "", 2: "", 3: "without faults"} {
-		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Failed: failed, Of: 30}
+		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Failed: failed, Of: 30,
+			Stage: controlling}
 		h := seenIn(t, play)
 		if err := h.examiner.control(t.Context(), f, now); err != nil {
 			t.Fatal(err)

@@ -6,16 +6,22 @@ import (
 	"schism/run/hunt/internal/shrink"
 )
 
-// count measures the smallest scenario anew. The runs that made it the smallest one were lucky. If
-// they were only lucky, the finding returns to its first scenario. If the anomaly has become
-// rare, the scenario gets more rounds, and is counted again.
+// count measures the smallest scenario. The runs that made it the smallest one may have been lucky,
+// so they count only if every run finds the anomaly. If they were only lucky, the finding returns
+// to its first scenario. If the anomaly has become rare, the scenario gets more rounds, and is
+// counted again.
 func (e *examiner) count(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	runs := lastCheck
 	if f.stuck() {
 		runs = stuckCheck
 	}
+	always := func(t tally) bool { return t.found == t.runs && f.Failed == f.Of && f.Of < runs && !f.stuck() }
+	e.ends.apart = "count"
 	t, err := e.repeat(ctx, f, now.Scenario, "how often its smallest scenario fails", func(t tally) int {
-		if t.found == 0 && t.runs >= runs { // it is rare, but it has come back before
+		switch {
+		case always(t):
+			return runs - f.Of - t.runs
+		case t.found == 0 && t.runs >= runs: // it is rare, but it has come back before
 			return 3*runs - t.runs
 		}
 		return runs - t.runs
@@ -26,13 +32,18 @@ func (e *examiner) count(ctx context.Context, f *Finding, now *shrink.Candidate)
 	if t.found == 0 && !f.Unshrunk {
 		e.o.Say("%s has shrunk too far: none of %d runs finds it; it gets its first scenario back", f.Name, t.runs)
 		e.update(func() {
-			f.Unshrunk, f.Failed, f.Of = true, 0, 0
-			e.writeFirst(f)
+			f.Unshrunk = true
+			e.startOver(f)
 		})
 		return nil
 	}
-	e.o.Say("%s: %d of %d runs of %s find it", f.Name, t.found, t.runs, e.file(f))
-	err = e.adopt(f, now, t, func() { f.Stage = controlling })
+	if always(t) {
+		t = t.after(f)
+	}
+	err = e.adopt(f, now, t, func() {
+		e.o.Say("%s: %d of %d runs of %s find it", f.Name, f.Failed, f.Of, e.file(f))
+		f.Stage = controlling
+	})
 	if err != nil || 2*t.found > t.runs || f.stuck() { // its second count would take minutes
 		return err
 	}
@@ -41,8 +52,11 @@ func (e *examiner) count(ctx context.Context, f *Finding, now *shrink.Candidate)
 		if err != nil || t.found < confirm {
 			return err
 		}
-		e.o.Say("%s comes back more often with %s", f.Name, c.What)
-		return e.adopt(f, longer, t, func() { f.Stage = counting })
+		_, err = e.improve(ctx, f, longer, t, func() {
+			e.o.Say("%s comes back more often with %s", f.Name, c.What)
+			f.Stage = counting
+		})
+		return err
 	}
 	return nil
 }

@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"os"
-	"slices"
+	"maps"
 	"time"
 
 	"schism/checker"
@@ -22,15 +21,20 @@ import (
 //  2. It removes faults and features. After each change the anomaly must come back about as often
 //     as before. If the result then fails only seldom, it came so far by luck, and step 1 begins
 //     once more. Afterwards the hunt knows what the finding needs.
-//  3. It reduces the settings in the same way.
-//  4. It counts how often the result fails. If it never does, the first scenario returns.
-//  5. It looks for a control.
+//  3. It reduces the settings in the same way, until a change fails.
+//  4. It looks for a control. The finding is then ready, and waits until the others are.
+//  5. It looks for a second cause among the faults that it has removed.
+//  6. It reduces the other settings. A smaller scenario counts only together with its control.
+//  7. It counts how often the result fails. If it never does, the first scenario returns. If it
+//     seldom does, the control needs more runs.
 type examiner struct {
 	findings
 	host
-	jobs  *jobs
-	ends  shortcuts // of the repetitions that go on
-	doing string    // for the user; the lock of the hunt guards it
+	jobs    *jobs
+	ends    shortcuts // of the repetitions that go on
+	tallies map[series]*tally
+	since   time.Time // the findings have been charged for the time before
+	doing   string    // for the user; the lock of the hunt guards it
 }
 
 // host is what an examiner needs of its hunt.
@@ -38,39 +42,15 @@ type host interface {
 	locked(do func())
 	update(change func())
 	playAgain(ctx context.Context, s *scenario.Scenario, dir string) (*checker.Result, error)
+	addRun(dir string, r *checker.Result) error
 	catchUp(ctx context.Context) error
-}
-
-// turn is how long the hunt examines one finding while others wait.
-const turn = 5 * time.Minute
-
-// next returns the finding that the hunt can finish soonest, or nil if all are examined. One that
-// has had a whole turn waits for the others.
-func (s *State) next() *Finding {
-	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return f.Examined })
-	if len(open) == 0 {
-		return nil
-	}
-	return slices.MinFunc(open, func(a, b *Finding) int {
-		return cmp.Or(cmp.Compare(a.Spent/turn, b.Spent/turn), cmp.Compare(s.left(a), s.left(b)))
-	})
-}
-
-// left estimates how long repetitions take until a finding is finished as a cause of its own.
-func (s *State) left(f *Finding) time.Duration {
-	scenarios := []int{shrinkingFaults: 12, shrinkingSettings: 9, counting: 4, controlling: 2}[f.Stage]
-	// What few runs have shown often needs all attempts to come back.
-	share := cmp.Or(f.Share, min(1, float64(len(f.Runs))/4))
-	if f.Stage == counting && f.stuck() {
-		return stuckCheck * turn
-	}
-	return s.took(f) * time.Duration(scenarios*tries(share)*s.causes().Odds(slices.Index(s.Findings, f)))
 }
 
 // examineAll examines findings, a step at a time, until none is left or ctx ends. A later start of
 // the hunt goes on with the smallest scenario so far.
 func (e *examiner) examineAll(ctx context.Context) error {
 	defer e.locked(func() { e.doing = "" })
+	defer e.dropRuns(nil)
 	for {
 		var f *Finding
 		e.update(func() {
@@ -80,13 +60,9 @@ func (e *examiner) examineAll(ctx context.Context) error {
 		if f == nil || ended(ctx) {
 			return nil
 		}
-		began := time.Now()
-		err := e.examine(ctx, f)
-		e.locked(func() { f.Spent += time.Since(began) })
-		if errors.Is(err, errOver) {
-			err = nil
-		}
-		if err := errors.Join(err, os.RemoveAll(e.path(trials))); err != nil {
+		if err := e.examine(ctx, f); err == nil {
+			e.dropRuns(f)
+		} else if !errors.Is(err, errLater) {
 			return err
 		}
 	}
@@ -102,6 +78,10 @@ func (e *examiner) examine(ctx context.Context, f *Finding) error {
 		return nil
 	case f.Share == 0:
 		return e.comeBack(ctx, f, now)
+	case !f.Ready && f.Stage > shrinkingFaults && !f.stuck() && (f.Stage > shrinkingSettings || len(f.Rejected) > 0):
+		return e.control(ctx, f, now) // a stuck system has no count yet
+	case f.Ready && !f.Split:
+		return e.split(ctx, f, f.Needs)
 	case f.Stage < counting:
 		return e.shrinkOnce(ctx, f, now)
 	case f.Stage == counting:
@@ -110,17 +90,26 @@ func (e *examiner) examine(ctx context.Context, f *Finding) error {
 	return e.control(ctx, f, now)
 }
 
+// startOver gives a finding its first scenario back. What its runs have shown may have been luck.
+func (e *examiner) startOver(f *Finding) {
+	f.Failed, f.Of, f.Control = 0, 0, ""
+	e.remove(e.controlFile(f))
+	e.writeFirst(f)
+	e.dropRuns(f)
+	maps.DeleteFunc(e.tallies, func(s series, _ *tally) bool { return s.of == f })
+}
+
 // adopt makes a scenario that of a finding, with the count and the report of its own runs.
 func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) (err error) {
 	e.update(func() {
 		next := *f
-		next.Failed, next.Of = t.found, t.runs
+		next.Failed, next.Of = t.failedBefore+t.found, t.before+t.runs
 		if t.unproved {
 			next.Failed, next.Of = 0, 0
 		}
-		if t.last != nil {
+		if exists(t.dir) {
 			next.describe(f.Anomalies[0], message(t.last, f.Anomalies[0]), causes.LastWords(t.last))
-			err = move(e.foundDir(), e.path(f.Name))
+			err = move(t.dir, e.path(f.Name))
 		}
 		err = cmp.Or(err, e.write(&next, s))
 		if err != nil {

@@ -2,11 +2,13 @@ package hunt
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"schism/checker"
+	"schism/internal/wait"
 	"schism/scenario"
 )
 
@@ -16,15 +18,19 @@ func TestNext(t *testing.T) {
 	}
 	quick, slow := &Finding{Runs: []int{1}}, &Finding{Runs: []int{2}}
 	for name, c := range map[string]struct{ first, second *Finding }{
-		"a short run":              {quick, slow},
-		"one that is nearly done":  {begun(counting, 10, 1, time.Minute), begun(shrinkingFaults, 5, 1, 0)},
-		"not a slow one for long":  {quick, begun(shrinkingSettings, 30, 1, time.Minute)},
-		"one that comes back":      {begun(counting, 5, 1, 0), begun(counting, 4, 0.3, 0)},
-		"quick runs":               {begun(counting, 5, 0.5, 0), begun(counting, 20, 1, 0)},
-		"another one after a turn": {slow, begun(counting, 1, 1, turn)},
-		"one that is open":         {slow, &Finding{Examined: true}},
+		"a short run":             {quick, slow},
+		"one that is nearly done": {begun(counting, 10, 1, time.Second), begun(shrinkingFaults, 5, 1, 0)},
+		"not a slow one for long": {quick, begun(shrinkingSettings, 30, 1, time.Minute)},
+		"one that comes back":     {begun(counting, 5, 1, 0), begun(counting, 4, 0.3, 0)},
+		"quick runs":              {begun(counting, 5, 0.5, 0), begun(counting, 20, 1, 0)},
+		"another one after long":  {quick, begun(counting, 1, 1, time.Minute)},
+		"one that has not missed": {begun(shrinkingFaults, 3, 0, 0), &Finding{Runs: []int{1}, Missed: 9}},
+		"one without a control":   {slow, &Finding{Runs: []int{1}, Stage: counting, Share: 1, Ready: true}},
+		"one that it can finish": {&Finding{Runs: []int{1}, Stage: counting, Share: 1, Ready: true},
+			begun(shrinkingFaults, 600, 1, 0)},
+		"one that is open": {slow, &Finding{Examined: true}},
 	} {
-		s := &State{Findings: []*Finding{c.second, c.first},
+		s := &State{For: 20 * time.Minute, Findings: []*Finding{c.second, c.first},
 			Seen: map[int]*sighting{1: {Took: time.Second}, 2: {Took: time.Minute}}}
 		if s.next() != c.first {
 			t.Errorf("the hunt does not take %s", name)
@@ -42,8 +48,8 @@ func TestNext_NewCauses(t *testing.T) {
 		Findings: []*Finding{known, open("G-single", 1), open("lost-write", 2), open("dirty-read", 3),
 			open("resurrected", 4)},
 		Seen: map[int]*sighting{
-			1: {Took: time.Second}, 2: {Took: time.Second, Has: known.Needs}, 3: {Took: 2 * time.Second},
-			4: {Took: time.Second / 10},
+			1: {Took: 10 * time.Second}, 2: {Took: 10 * time.Second, Has: known.Needs}, 3: {Took: 20 * time.Second},
+			4: {Took: time.Second},
 		},
 	}
 	for _, want := range []string{"resurrected", "dirty-read", "lost-write", "G-single"} {
@@ -71,4 +77,59 @@ func TestAttempt_Hangs(t *testing.T) {
 			return len(s.Findings) > 0 && s.Findings[0].Stage > shrinkingFaults
 		})
 	})
+}
+
+// While the hunt repeats a run of ten minutes, the search finds something in seconds. That gets its
+// control at once, and so does a third finding before the second one is polished.
+func TestExamine_QuickestFirst(t *testing.T) {
+	system := buggy(on("split-brain", "pause"), on("lost-write", "kill"), on("dirty-read", "kill", "partition"))
+	synctest.Test(t, func(t *testing.T) {
+		h := seenIn(t, system, "{pause: one, for: 1s}")
+		slow := h.state.Findings[0]
+		h.state.Seen[1].Took = 10 * time.Minute
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+			if slices.Contains(faults(s), "pause") && !wait.For(ctx, 10*time.Minute) {
+				return nil, ctx.Err()
+			}
+			return lasting(3*time.Second, system)(ctx, s, dir, on)
+		}
+		time.AfterFunc(time.Minute, func() {
+			see(t, h, system, "{kill: one, for: 1s}")
+			see(t, h, system, "{partition: [one, rest], for: 1s}")
+		})
+		ctx, stop := context.WithTimeout(t.Context(), 3*time.Minute)
+		defer stop()
+		if err := h.examiner.examineAll(ctx); err != nil {
+			t.Fatal(err)
+		}
+		ranked := h.state.Ranked()
+		if len(ranked) != 3 || ranked[2] != slow {
+			t.Fatalf("the findings are %v", described(h.state))
+		}
+		for _, f := range ranked[:2] {
+			if f.Control != "without faults" || f.Examined || !exists(h.findings().controlFile(f)) {
+				t.Errorf("%s: %s", f.Name, f.Often())
+			}
+		}
+	})
+}
+
+// The runs that keep the fault are the first ones of the control, and those that adopt a scenario
+// are the first ones of its count.
+func TestExamine_Budget(t *testing.T) {
+	runs, ready, system := 0, 0, buggy(on("lost-write", "kill"))
+	h := seenIn(t, system, "{pause: n1, for: 1s}, {pause: n2, for: 1s}, {kill: one, for: 1s}")
+	f := h.state.Findings[0]
+	h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+		if runs++; !f.Ready {
+			ready++
+		}
+		return system(ctx, s, dir, on)
+	}
+	if err := h.examiner.examineAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if ready > 15 || runs > 25 || f.Failed != lastCheck || f.Control == "" {
+		t.Errorf("it is ready after %d runs, and examined after %d: %s", ready, runs, f.Often())
+	}
 }

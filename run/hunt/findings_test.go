@@ -168,7 +168,7 @@ func TestLooksPast(t *testing.T) {
 	}
 }
 
-// An anomaly that does not come back is one finding, however often the search meets it.
+// An anomaly that does not come back is one finding, however often the same faults show it.
 func TestHunt_DoesNotComeBack(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -178,7 +178,7 @@ func TestHunt_DoesNotComeBack(t *testing.T) {
 				time.Sleep(time.Second / 10)
 				return nil, os.ErrDeadlineExceeded // repetitions without a verdict do not end the hunt
 			}
-			return lasting(time.Second, buggy(on("lost-write", "kill", "partition", "pause")))(ctx, s, dir, cluster)
+			return lasting(time.Second, buggy(on("lost-write", "partition", "pause")))(ctx, s, dir, cluster)
 		}
 		state := &State{For: time.Minute, Seed: 1}
 		until(t, h, state, func(s State) bool {

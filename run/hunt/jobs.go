@@ -15,6 +15,7 @@ type jobs struct {
 	mu        sync.Mutex
 	size      int
 	examining bool // half of the jobs are kept for repetitions
+	pressed   bool // three quarters are
 	taken     [2]int
 	spare     int // how many more runs may rest
 	changed   chan struct{}
@@ -32,11 +33,15 @@ func newJobs(size int) *jobs { return &jobs{size: size, changed: make(chan struc
 
 // share returns how many jobs may have a use. A single job has both in turn: see catchUp.
 func (j *jobs) share(u use) int {
-	switch half := max(1, j.size/2); {
+	kept := max(1, j.size/2)
+	if j.pressed {
+		kept = max(1, 3*j.size/4)
+	}
+	switch {
 	case u == repeating:
-		return half
+		return kept
 	case j.examining:
-		return j.size - half
+		return j.size - kept
 	}
 	return j.size
 }

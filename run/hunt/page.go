@@ -109,10 +109,11 @@ func (f *Finding) Messages() []string {
 	return all
 }
 
-// Ranked returns the findings, first those that the hunt knows best.
+// Ranked returns the findings, first those with a control, and then those that the hunt knows best.
 func (s *State) Ranked() []*Finding {
+	controlled := func(f *Finding) int { return min(len(f.Control), 1) }
 	return slices.SortedStableFunc(slices.Values(s.Findings), func(a, b *Finding) int {
-		return cmp.Or(b.Stage-a.Stage, len(s.Suspects(a))-len(s.Suspects(b)))
+		return cmp.Or(controlled(b)-controlled(a), b.Stage-a.Stage, len(s.Suspects(a))-len(s.Suspects(b)))
 	})
 }
 
@@ -140,6 +141,9 @@ func (f *Finding) Often() string {
 	switch cameBack := f.Failed > 0 || f.Share > 0; {
 	case !f.Examined && cameBack && f.Of == 0:
 		return "It seems to come back. The hunt has not finished the smallest scenario, its count and its control."
+	case !f.Examined && f.Control != "":
+		return fmt.Sprintf("%d of %d runs of its scenario find it. It is valid %s. The hunt has not finished its "+
+			"settings and its count.", f.Failed, f.Of, f.Control)
 	case !f.Examined && cameBack:
 		return fmt.Sprintf("%d of %d runs of its scenario find it. The hunt has not finished the smallest scenario "+
 			"and its control.", f.Failed, f.Of)

@@ -29,10 +29,13 @@ type tally struct {
 	unproved  bool     // some runs only seemed to have it: see seemsStuck
 
 	found, valid, vacuous, runs int
+	cut                         int           // of the runs: they took longer than shrinking waits
+	failedBefore, before        int           // see after
 	shortest                    time.Duration // of the runs that did not find it
 	longest                     time.Duration // of those that did, with the start of the cluster
 
-	last   *checker.Result            // of the last run that found the anomaly; its directory is foundDir
+	last   *checker.Result            // of the last run that found the anomaly; nil if its files are gone
+	dir    string                     // of that run
 	shows  []string                   // the anomalies of the runs that found it
 	latest map[string]*checker.Result // the last of these runs that had each
 	times  map[string]int             // how many of these runs had each
@@ -40,6 +43,12 @@ type tally struct {
 
 // share is the part of the runs that found the anomaly.
 func (t tally) share() float64 { return float64(t.found) / float64(t.runs) }
+
+// after adds the earlier runs of a finding's scenario to the count.
+func (t tally) after(f *Finding) tally {
+	t.failedBefore, t.before = f.Failed, f.Of
+	return t
+}
 
 // usual returns the anomalies of at least half of the runs that found the wanted one. The others
 // may have other causes.
@@ -55,8 +64,48 @@ func (t tally) missing(enough, times int) int {
 	return times - t.runs
 }
 
-// errOver means that the hunt ended during the runs, so they do not count.
-var errOver = errors.New("the hunt is over")
+// series names runs that count together: those of one scenario, whichever step needed them. So a
+// step that had to wait goes on where it was, and a control has the runs that kept its fault.
+type series struct {
+	of    *Finding
+	text  string
+	apart string
+	guess bool
+}
+
+// tallyOf returns the runs of a scenario so far.
+func (e *examiner) tallyOf(f *Finding, s *scenario.Scenario) (*tally, error) {
+	c, err := shrink.Brief(s)
+	if err != nil {
+		return nil, err
+	}
+	text, err := c.WithoutUnusedNames()
+	key := series{f, string(text), e.ends.apart, e.ends.guess}
+	if e.tallies == nil {
+		e.tallies = make(map[series]*tally)
+	}
+	if e.tallies[key] == nil {
+		e.tallies[key] = &tally{latest: make(map[string]*checker.Result), times: make(map[string]int)}
+	}
+	return e.tallies[key], err
+}
+
+// dropRuns removes the files of the repetitions of a finding, or of all if f is nil. The runs
+// still count.
+func (e *examiner) dropRuns(f *Finding) {
+	for s, t := range e.tallies {
+		if t.last != nil && (f == nil || s.of == f) {
+			e.remove(t.dir)
+			t.last, t.dir = nil, ""
+		}
+	}
+	if f == nil {
+		e.remove(e.path(trials))
+	}
+}
+
+// errLater means that a step must wait: the hunt is over, or another finding comes first.
+var errLater = errors.New("the step is not finished")
 
 // shortcuts end repetitions early. With the zero value, they run as `schism run` would run them.
 type shortcuts struct {
@@ -64,6 +113,7 @@ type shortcuts struct {
 	limit   time.Duration // of a whole run
 	giveUp  time.Duration // see run.Options
 	guess   bool          // a run that gives up counts as one that is stuck
+	apart   string        // names runs that do not count with the earlier ones of their scenario
 }
 
 // trial is a repetition that is over. It has no result if it has no verdict.
@@ -71,6 +121,7 @@ type trial struct {
 	dir    string
 	result *checker.Result
 	took   time.Duration
+	cut    bool // by the limit
 }
 
 // repeat runs a scenario as long as more returns a number above 0, and at most that many times at
@@ -78,44 +129,65 @@ type trial struct {
 // counts as one that does not.
 func (e *examiner) repeat(
 	ctx context.Context, f *Finding, s *scenario.Scenario, why string, more func(tally) int,
-) (t tally, err error) {
+) (_ tally, err error) {
+	defer func() { e.ends = shortcuts{} }()
+	t, err := e.tallyOf(f, s)
+	if err != nil {
+		return tally{}, err
+	}
 	e.locked(func() {
-		e.doing, t.wanted, t.lastWords = f.Name+": "+why, f.Anomalies[0], f.LastWords
+		e.doing, e.since, t.wanted, t.lastWords = f.Name+": "+why, time.Now(), f.Anomalies[0], f.LastWords
 		if patience := e.state.patience(f); !f.stuck() && patience > 0 { // another bug may leave the system stuck
 			e.ends.giveUp = max(patience, 5*e.state.Learned.usualRecovery(s))
 		}
 	})
-	t.latest, t.times = make(map[string]*checker.Result), make(map[string]int)
 	needed, enough := context.WithCancel(ctx)
-	over, begun := make(chan trial), 0
+	over, begun, running := make(chan trial), 0, 0
 	defer func() {
 		enough()
-		for range begun - t.runs {
-			err = errors.Join(err, os.RemoveAll((<-over).dir))
+		for range running {
+			e.remove((<-over).dir)
 			e.jobs.giveBack(repeating)
 		}
-		e.ends = shortcuts{}
 	}()
-	for more(t) > 0 && err == nil && !ended(ctx) {
+	for more(*t) > 0 && err == nil && !ended(ctx) {
+		if e.mustWait(f) {
+			return *t, errLater
+		}
 		changed := e.jobs.next()
-		if begun-t.runs < more(t) && e.jobs.take(repeating) {
+		if running < more(*t) && e.jobs.take(repeating) {
 			err = e.catchUp(ctx)
 			go func(i int) { over <- e.try(needed, s, e.trialDir(i)) }(begun)
-			begun++
+			begun, running = begun+1, running+1
 			continue
 		}
 		select {
 		case one := <-over:
 			e.jobs.giveBack(repeating)
-			err = e.note(&t, one)
+			running--
+			err = e.note(f, t, one)
 		case <-changed:
+		case <-time.After(time.Second):
 		case <-ctx.Done():
 		}
 	}
 	if ended(ctx) {
-		return t, errOver
+		return *t, errLater
 	}
-	return t, err
+	return *t, err
+}
+
+// mustWait charges a finding for its time, and reports whether another one comes first now.
+func (e *examiner) mustWait(f *Finding) (yes bool) {
+	pressed := false
+	e.locked(func() {
+		f.Spent, e.since = f.Spent+time.Since(e.since), time.Now()
+		yes, pressed = e.state.outranked(f), e.state.pressed()
+	})
+	if pressed != e.jobs.pressed { // only the examiner changes it
+		e.jobs.change(func() { e.jobs.pressed = pressed })
+	}
+	return yes
 }
 
 // try plays one repetition.
@@ -133,19 +205,32 @@ func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir string) tr
 	if err != nil && !ended(ctx) {
 		e.o.Say("! a repetition has no verdict: %v", err)
 	}
-	return trial{dir, r, time.Since(began)}
+	return trial{dir, r, time.Since(began), ended(ctx)}
 }
 
 // note counts a repetition. It keeps the directory of the last one that proves the anomaly.
-func (e *examiner) note(t *tally, one trial) error {
+func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	t.runs++
+	old := *t
 	switch {
 	case one.result == nil:
 	case e.ends.guess && seemsStuck(one.result):
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
 	case t.add(one.result, e.state.news(one.result)):
 		t.longest = max(t.longest, one.took)
-		return errors.Join(os.RemoveAll(e.foundDir()), os.Rename(one.dir, e.foundDir()))
+		if t.dir == "" {
+			t.dir, err = os.MkdirTemp(e.path(trials), "found")
+		}
+		if err != nil {
+			return err
+		}
+		return move(one.dir, t.dir)
+	}
+	if t.found == old.found && one.cut {
+		t.cut, t.valid, t.vacuous = t.cut+1, old.valid, old.vacuous
+	}
+	if t.found == old.found && f.Share == 0 {
+		e.locked(func() { f.Missed++ })
 	}
 	return os.RemoveAll(one.dir)
 }
@@ -200,4 +285,3 @@ const trials = "trials"
 
 // trialDir is the directory of one of the repetitions of a scenario.
 func (e *examiner) trialDir(i int) string { return filepath.Join(e.o.Dir, trials, strconv.Itoa(i)) }
-func (e *examiner) foundDir() string      { return filepath.Join(e.o.Dir, trials, "found") }

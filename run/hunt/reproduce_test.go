@@ -20,18 +20,25 @@ func seenIn(t *testing.T, system player, sequences ...string) *hunt {
 	if err := h.load(t.Context(), new(State)); err != nil {
 		t.Fatal(err)
 	}
-	for i, steps := range sequences {
-		s, err := h.Parse("workload.retry=none", fmt.Sprintf("nemesis=[{at: 1s, sequence: [%s]}]", steps))
-		if err != nil {
-			t.Fatal(err)
-		}
-		r, err := system(t.Context(), s, h.runDir(i+1), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		h.judged(i+1, 0, r)
+	for _, steps := range sequences {
+		see(t, h, system, steps)
 	}
 	return h
+}
+
+// see lets the search run a sequence of faults.
+func see(t *testing.T, h *hunt, system player, steps string) {
+	s, err := h.Parse("workload.retry=none", fmt.Sprintf("nemesis=[{at: 1s, sequence: [%s]}]", steps))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := system(t.Context(), s, h.path("seen"), nil)
+	if err == nil {
+		err = h.addRun(h.path("seen"), r)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // One kill in ten loses a write. The hunt hands back a scenario that always shows that.

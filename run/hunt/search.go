@@ -111,6 +111,16 @@ func (h *hunt) playAgain(ctx context.Context, s *scenario.Scenario, dir string) 
 	return r, err
 }
 
+// addRun makes a repetition a run of the search.
+func (h *hunt) addRun(dir string, r *checker.Result) error {
+	n := h.begin()
+	err := move(dir, h.runDir(n))
+	if err == nil {
+		h.judged(n, 0, r)
+	}
+	return errors.Join(err, h.over(n, n+1))
+}
+
 // begin returns the number of the next run: of a group that had to stop, or else of a new one. The
 // runs of a group differ in kind, so none of them may be left out.
 func (h *hunt) begin() (first int) {

@@ -64,10 +64,14 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 	if f.Stage == shrinkingFaults && !f.Rechecked {
 		return e.recheck(ctx, f, now)
 	}
+	has, same := causes.Essential(e.traits(now)), -1
+	e.locked(func() { same = e.state.causes().Same(slices.Index(e.state.Findings, f), has) })
+	if same >= 0 && !f.Split { // the other finding must not hide a second cause
+		return e.split(ctx, f, has)
+	}
 	e.update(func() {
-		has := causes.Essential(e.traits(now))
-		if i := e.state.causes().Same(slices.Index(e.state.Findings, f), has); i >= 0 {
-			e.merge(f, e.state.Findings[i])
+		if same >= 0 {
+			e.merge(f, e.state.Findings[same])
 			return
 		}
 		f.Needs = has
@@ -103,11 +107,15 @@ func (e *examiner) attempt(ctx context.Context, f *Finding, c shrink.Change) err
 		return err
 	}
 	if next == nil {
-		e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
-		return nil
+		err = e.keepIfOther(f, c, t)
+	} else if done, err := e.improve(ctx, f, next, t, func() {
+		e.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
+		f.narrow(attemptOf(c))
+	}); done || err != nil {
+		return err
 	}
-	e.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
-	return e.adopt(f, next, t, func() { f.narrow(attemptOf(c)) })
+	e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
+	return err
 }
 
 // recheck is the control of the rejected changes: the scenario without a change must still show the
@@ -115,32 +123,38 @@ func (e *examiner) attempt(ctx context.Context, f *Finding, c shrink.Change) err
 // seem to need all that it has, and claim the runs of other causes. So it starts again.
 func (e *examiner) recheck(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	spare := tries(f.Share) / 2 // a miss or two must not cost all the work
-	same, _, err := e.asOften(ctx, f, shrink.Change{Scenario: now.Scenario, What: "whether it still comes back"}, spare)
+	e.ends.apart = "again"
+	same, t, err := e.asOften(ctx, f, shrink.Change{Scenario: now.Scenario, What: "whether it still comes back"}, spare)
 	if err != nil {
 		return err
 	}
+	if same != nil {
+		return e.adopt(f, now, t.after(f), func() { f.Rechecked = true })
+	}
 	e.update(func() {
-		f.Rechecked = true
-		if same == nil {
-			e.o.Say("%s is rarer than it seemed; the hunt looks for a better scenario", f.Name)
-			f.Share, f.Failed, f.Of, f.Rejected = 0, 0, 0, nil
-			e.writeFirst(f)
-		}
+		e.o.Say("%s is rarer than it seemed; the hunt looks for a better scenario", f.Name)
+		f.Share, f.Rechecked, f.Rejected = 0, true, nil
+		e.startOver(f)
 	})
 	return nil
 }
 
 // asOften returns the scenario after a change, or nil unless it shows the anomaly about as often as
 // the first one, with some spare runs. A single run is not enough: the anomaly would become rarer
-// with each lucky step.
+// with each lucky step. The first two are enough while the faults shrink, because recheck follows.
 func (e *examiner) asOften(
 	ctx context.Context, f *Finding, c shrink.Change, spare int,
 ) (*shrink.Candidate, tally, error) {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
 	e.locked(func() { e.ends.limit = e.state.patience(f) })
-	next, t, err := e.sample(ctx, f, c, func(t tally) int { return t.missing(enough, times+spare) })
-	if t.found < enough {
+	next, t, err := e.sample(ctx, f, c, func(t tally) int {
+		if f.Stage == shrinkingFaults && (t.runs < 2 || t.found == t.runs) {
+			return 2 - t.runs
+		}
+		return t.missing(enough, times+spare)
+	})
+	if t.found < min(enough, t.runs) {
 		next = nil
 	}
 	return next, t, err

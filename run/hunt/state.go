@@ -62,7 +62,7 @@ type Finding struct {
 	Runs      []int             `json:"runs"`             // that found it; its scenario comes from the first
 	// LastWords are those of the nodes that crashed, if one of its anomalies is a crash.
 	LastWords []string `json:"last_words,omitempty"`
-	// Suspect names the fault that its proof points to. If its scenario lacks that, it is the last one.
+	// Suspect names the fault that its proof points to. If its scenario lacks it, the last one is.
 	Suspect string `json:"suspect,omitempty"`
 	// Recipe has written that fault; without faults, it is that of its run. It may change while the
 	// faults shrink. It is empty if an earlier version made the finding.
@@ -78,6 +78,12 @@ type Finding struct {
 	Stage int `json:"stage,omitempty"`
 	// Rechecked is true if the hunt has tested that share a second time.
 	Rechecked bool `json:"rechecked,omitempty"`
+	// Missed counts the repetitions that did not find it before it came back.
+	Missed int `json:"missed,omitempty"`
+	// Ready is true once it has its fewest faults, and the hunt has looked for its control.
+	Ready bool `json:"ready,omitempty"`
+	// Split is true if the hunt has tested whether the faults that it does not need show it too.
+	Split bool `json:"split,omitempty"`
 	// Unshrunk is true if it has its first scenario again, because the smallest one never failed.
 	Unshrunk bool `json:"unshrunk,omitempty"`
 	// Spent is how long its examination has taken so far.

@@ -114,7 +114,7 @@ func (d *draft) onlyEpisode() []edit {
 	return nil
 }
 
-// onlyRecipe keeps the faults between the two recoveries around the suspect. A recipe ends with one.
+// onlyRecipe keeps the faults between the recoveries around the suspect. A recipe ends with one.
 func (d *draft) onlyRecipe() []edit {
 	blamed := d.blamed()
 	for i := range d.schedule {

@@ -210,7 +210,7 @@ name: found
 cluster: {options: {control: true}}
 nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {clock: {at: one, rate: 0.1}, for: 1s}]}]
 `)
-	if n := len(slices.Collect(now.LastEpisode())); n != 1 {
+	if n := len(slices.Collect(now.OnlySuspect())); n != 1 {
 		t.Errorf("%d changes leave only the clock, want 1", n)
 	}
 }

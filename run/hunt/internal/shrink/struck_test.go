@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"schism/checker"
 	"schism/history"
 	"schism/run/hunt/internal/causes"
 	"schism/scenario"
@@ -77,6 +79,37 @@ func TestStruck_ByName(t *testing.T) {
 			if !strings.Contains(string(left.Text), fault) {
 				t.Errorf("by name: %v; the scenario lacks %q:\n%s", byName, fault, left.Text)
 			}
+		}
+	}
+}
+
+// A write is lost during a partition, and a client misses it before or after a power loss.
+func TestStruck_LostWrite(t *testing.T) {
+	const back = "{until: recovered, within: 4s}"
+	r := stored(t, "[{sequence: [{pause: n3, name: a-1, for: 1s}, "+back+
+		", {partition: [n1, rest], name: b-2, for: 1s}, {pause: n2, name: b-3, for: 1s}, "+back+
+		", {power-loss: all, name: c-4, for: 1s}]}]", "n3", "n1", "n2", "n1")
+	for i := range r.past.Faults {
+		f, at := &r.past.Faults[i], time.Duration(10*i)*time.Second
+		f.Start, f.Active, f.End, f.Healed = at, at, at+5*time.Second, at+5*time.Second
+	}
+	r.past.Faults[1].Events[0].Groups = [][]string{{"n1"}, {"n2", "n3"}}
+	const before = "pause partition pause"
+	for missed, want := range map[time.Duration]string{27: before, 40: before + " power-loss"} {
+		r.past.Operations = []history.Operation{
+			{F: history.Write, Call: 1, CallTime: 11 * time.Second, ReturnTime: 12 * time.Second},
+			{F: history.Read, Call: 2, CallTime: missed * time.Second},
+		}
+		c, err := r.Struck(&checker.Anomaly{Name: checker.LostWrite, Ops: []int64{1, 2}, Focus: 2}, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(causes.Faults(c.Scenario), " "); got != want || c.Blamed().Name != "b-2" {
+			t.Errorf("missed at %d s: got %s, blaming %q; want %s, blaming b-2", missed, got, c.Blamed().Name, want)
+		}
+		first := slices.Collect(c.OnlySuspect())
+		if len(first) != 1 || !slices.Equal(causes.Faults(first[0].Scenario), []string{"partition", "pause"}) {
+			t.Errorf("missed at %d s: the hunt first tries %+v, want the faults of b", missed, first)
 		}
 	}
 }

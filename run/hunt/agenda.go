@@ -1,0 +1,77 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"schism/run/hunt/internal/causes"
+)
+
+// This file decides which finding the hunt examines. The examiner asks again after each run and
+// each second, so what it learns counts at once.
+
+// ready reports whether only polishing is left: the finding has its fewest faults, and the hunt has
+// looked for its control.
+func (f *Finding) ready() bool { return f.Ready || f.Examined }
+
+// next returns the finding that the hunt can finish soonest, an urgent one if there is any. It is
+// nil if all are examined, or if the time is too short to polish one.
+func (s *State) next() *Finding {
+	const waves = 4 // of runs, for a smaller scenario and its control
+	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool {
+		return f.Examined || f.Ready && !s.lasts(waves*s.took(f))
+	})
+	if slices.ContainsFunc(open, s.urgent) {
+		open = slices.DeleteFunc(open, func(f *Finding) bool { return !s.urgent(f) })
+	}
+	if len(open) == 0 {
+		return nil
+	}
+	return slices.MinFunc(open, func(a, b *Finding) int { return cmp.Compare(s.cost(a), s.cost(b)) })
+}
+
+// outranked reports whether another finding is worth ending the repetitions of this one.
+func (s *State) outranked(f *Finding) bool {
+	other := s.next()
+	if other == nil || s.urgent(other) != s.urgent(f) {
+		return other != nil && s.urgent(other)
+	}
+	return 2*s.cost(other) < s.cost(f)
+}
+
+// urgent reports whether a finding is not ready, but has a chance to become so in this hunt.
+func (s *State) urgent(f *Finding) bool {
+	const atOnce = 4 // runs, at best
+	return !f.ready() && (f.Share > 0 || f.Missed < lastCheck) && s.lasts(s.left(f)/atOnce)
+}
+
+// pressed reports whether urgent findings are left in the last third of the hunt. What the search
+// finds then seldom gets ready.
+func (s *State) pressed() bool { return !s.lasts(s.For/3) && slices.ContainsFunc(s.Findings, s.urgent) }
+
+// lasts reports whether the hunt goes on for so long.
+func (s *State) lasts(d time.Duration) bool { return s.For == 0 || s.For-s.Spent >= d }
+
+// cost is what a new cause costs if the hunt examines this finding. The time that it has had counts
+// too, so a wrong estimate cannot keep the others waiting.
+func (s *State) cost(f *Finding) time.Duration {
+	return s.left(f)*time.Duration(s.causes().Odds(slices.Index(s.Findings, f))) + f.Spent
+}
+
+// left estimates the sum of the runs until a finding is ready, or if it is, until it is examined.
+func (s *State) left(f *Finding) time.Duration {
+	const proof = 3 * time.Minute // that a system is stuck
+	runs := []int{shrinkingFaults: 14, shrinkingSettings: 8, counting: 5, controlling: 5}[f.Stage]
+	switch {
+	case f.Stage == counting && f.stuck():
+		return stuckCheck * proof
+	case f.Stage == shrinkingFaults:
+		runs += 2 * len(causes.OfFaults(f.Has))
+	case f.Ready && f.Stage == shrinkingSettings:
+		runs += lastCheck
+	}
+	// What few runs have shown may need many attempts to come back.
+	share := cmp.Or(f.Share, min(1, float64(1+len(f.Runs))/float64(3+f.Missed)))
+	return time.Duration(float64(max(s.took(f), time.Second)) * float64(runs) / share)
+}

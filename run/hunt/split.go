@@ -1,0 +1,73 @@
+package hunt
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/shrink"
+)
+
+// Shrinking keeps the faults that show an anomaly most often. If a run had two causes, it drops the
+// rarer one: a power loss that always loses writes hides a partition that sometimes does. So a
+// repetition that shows the anomaly with other faults becomes a run of the search. It makes a
+// finding of its own if it lacks what the first one needs.
+
+// split runs a run of a finding again without the faults that the finding needs.
+func (e *examiner) split(ctx context.Context, f *Finding, needs []string) error {
+	var whole *shrink.Candidate
+	e.locked(func() { whole = e.mixedRun(f, needs) })
+	if whole != nil {
+		for c := range whole.Without(needs) {
+			c.What = "whether its other faults show it too"
+			_, t, err := e.sample(ctx, f, c, func(t tally) int { return t.missing(1, confirm) })
+			if err == nil {
+				err = e.keep(t)
+			}
+			if err != nil {
+				return err
+			}
+		}
+	}
+	e.update(func() { f.Split = true })
+	return nil
+}
+
+// mixedRun returns the scenario of one of its runs whose other faults no finding explains, or nil.
+func (fs findings) mixedRun(f *Finding, needs []string) *shrink.Candidate {
+	const longest = 2 * time.Minute // the search meets a second cause sooner than such runs
+	anomaly := f.Anomalies[0]
+	for _, n := range f.Runs {
+		seen := fs.state.Seen[n]
+		if seen == nil || !slices.Contains(seen.Anomalies, anomaly) || seen.Took > longest || f.stuck() {
+			continue
+		}
+		rest := slices.DeleteFunc(slices.Clone(seen.until(anomaly)), func(trait string) bool {
+			return causes.Overlap(causes.Effects(trait), needs)
+		})
+		known := fs.state.cause(anomaly, &sighting{Has: rest, LastWords: seen.LastWords})
+		if len(causes.OfFaults(rest)) > 0 && (known == nil || known == f && f.Stage == shrinkingFaults) {
+			if s, err := fs.scenarioOf(n, anomaly); err == nil { // else its directory is gone
+				return s
+			}
+		}
+	}
+	return nil
+}
+
+// keepIfOther keeps a repetition of a rejected change, if it has shown the anomaly without one of
+// the kinds of faults that the finding has.
+func (e *examiner) keepIfOther(f *Finding, c shrink.Change, t tally) error {
+	if causes.Subset(causes.Strongest(f.Has), causes.Effects(faults(c.Scenario)...)) {
+		return nil
+	}
+	return e.keep(t)
+}
+
+func (e *examiner) keep(t tally) error {
+	if !exists(t.dir) {
+		return nil
+	}
+	return e.addRun(t.dir, t.last)
+}

@@ -1,0 +1,86 @@
+package hunt
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+
+	"schism/checker"
+	"schism/history"
+	"schism/run"
+	"schism/scenario"
+)
+
+// atEnd returns a system whose lost writes show only when all faults are over.
+func atEnd(loses func(kinds []string) bool) player {
+	return func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+		left := len(faults(s))
+		return buggy(func(s *scenario.Scenario, _, _ string) string {
+			if left--; left == 0 && loses(faults(s)) {
+				return "lost-write"
+			}
+			return ""
+		})(ctx, s, dir, on)
+	}
+}
+
+// Several causes have one anomaly. Each gets a finding, and none gets two.
+func TestExamine_OneAnomaly(t *testing.T) {
+	const cut, kill = "{partition: [n1, rest], for: 1s}", "{kill: all, for: 1s}"
+	const power = "{power-loss: all, for: 1s}"
+	const ofCut, ofKill, ofPower = "[partition]", "[kill]", "[kill power-loss]"
+	anyOf := func(causes ...string) func([]string) bool {
+		return func(kinds []string) bool {
+			return slices.ContainsFunc(kinds, func(kind string) bool { return slices.Contains(causes, kind) })
+		}
+	}
+	cuts := 0
+	for name, c := range map[string]struct {
+		loses      func([]string) bool
+		runs, want []string
+	}{
+		"a simpler run of another cause": {anyOf("partition", "power-loss"),
+			[]string{cut + ", " + cut + ", {load: 4/s, for: 1s}", power}, []string{ofPower, ofCut}},
+		"one run with both":  {anyOf("partition", "power-loss"), []string{cut + ", " + power}, []string{ofPower, ofCut}},
+		"one run with one":   {anyOf("power-loss"), []string{cut + ", " + power, power}, []string{ofPower}},
+		"a kill is enough":   {anyOf("kill", "power-loss"), []string{kill, power, power}, []string{ofKill}},
+		"no fault is needed": {func([]string) bool { return true }, []string{kill, cut}, []string{"[]"}},
+		"two kills or one power loss": {func(kinds []string) bool {
+			return len(kinds) > 1 || anyOf("power-loss")(kinds)
+		}, []string{kill + ", " + kill, power}, []string{ofPower, ofKill}},
+		"shrinking meets a rare one": {func(kinds []string) bool {
+			if slices.Equal(kinds, []string{"partition"}) {
+				cuts++
+				return cuts == 1 || cuts > 8
+			}
+			return len(kinds) == 2
+		}, []string{"{kill: n2, meanwhile: [" + cut + "]}"}, []string{"[kill partition]", ofCut}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			system := atEnd(c.loses)
+			h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+				r, err := system(ctx, s, dir, on)
+				if len(faults(s)) == 0 && c.loses(nil) {
+					r.Verdict, r.Anomalies = checker.Invalid, []checker.Anomaly{{Name: "lost-write"}}
+				}
+				return r, err
+			}, c.runs...)
+			for _, f := range h.state.Findings {
+				if r, err := run.LoadResult(history.RunDir(h.path(f.Name))); err != nil || r.Verdict != checker.Invalid {
+					t.Errorf("%s has no folder with its run: %v", f.Name, err)
+				}
+			}
+			if err := h.examiner.examineAll(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			var got []string
+			for _, f := range h.state.Findings {
+				got = append(got, fmt.Sprint(f.Needs))
+			}
+			if slices.Sort(got); !slices.Equal(got, c.want) {
+				t.Errorf("the findings need %v, want %v", got, c.want)
+			}
+		})
+	}
+}
