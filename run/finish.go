@@ -15,6 +15,7 @@ import (
 	"schism/history"
 	"schism/run/internal/final"
 	"schism/run/internal/health"
+	"schism/scenario"
 	"schism/workload"
 )
 
@@ -56,8 +57,13 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 }
 
 // impatient returns a context that ends after Options.GiveUp, if that is set. It ends sooner in a
-// run that has the anomaly for which it was made.
+// run that has the anomaly for which it was made, or that can prove nothing.
 func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFunc) {
+	mix := r.s.Workload.Mix
+	hopeless := !r.health.EverWritten() && mix != scenario.Mix{Read: mix.Read}
+	if hurry := r.o.Hunt.Hurry; hurry > 0 && (hopeless || r.journal.halted.Load()) {
+		return context.WithTimeout(ctx, hurry)
+	}
 	if r.o.GiveUp == 0 {
 		return ctx, func() {}
 	}

@@ -8,6 +8,7 @@ import (
 	"schism/checker"
 	"schism/cluster"
 	"schism/history"
+	"schism/run/internal/hooks"
 )
 
 // bounds are the time limits of the phases of a run that wait.
@@ -49,7 +50,9 @@ type Options struct {
 
 	// The remaining options serve the hunt, which makes hundreds of short runs. No flag sets them, and
 	// their zero values change nothing. They are public, so they must stay where they are. Do not
-	// extend this list: further hooks belong in one struct of run/internal, behind a single field.
+	// extend this list: further hooks belong into Hunt.
+
+	Hunt hooks.Hunt
 
 	// StopAt is like StopOnAnomaly, but only for the anomaly with this name. Runs in Kubernetes ignore
 	// it.
@@ -58,8 +61,8 @@ type Options struct {
 	// not serve. Such a run is not valid, but does not prove that the system is stuck. Runs in
 	// Kubernetes ignore it.
 	GiveUp time.Duration
-	// Finishing is called when the clients have stopped, so that another run can start while this one
-	// only waits. The run calls done before it checks the history.
+	// Finishing is called when the clients have stopped, or get nothing served. Another run can then
+	// start while this one only waits. The run calls done when the wait is over.
 	Finishing func() (done func())
 
 	// With these four, several runs use one cluster in turn.

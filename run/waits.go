@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"schism/internal/pending"
+	"schism/internal/wait"
 )
 
 // watchWaits reports what the work in the returned context is waiting for, until stop is called. If
@@ -36,4 +38,18 @@ func (r *run) logWaits(ctx context.Context) (_ context.Context, stop func()) {
 		func(line string) { r.log.Printf("%s", line) })
 	r.log.onLine(func() { pending.Heard(ctx) })
 	return ctx, stop
+}
+
+// restWhileUnwritten calls Options.Finishing whenever the system stops serving writes, until ctx
+// ends. A step may wait a minute for a cluster that is dead.
+func (r *run) restWhileUnwritten(ctx context.Context) {
+	stalled := r.journal.env.Load().Stalled
+	for r.o.Finishing != nil && wait.For(ctx, time.Second) {
+		if stalled() {
+			done := r.o.Finishing()
+			for stalled() && wait.For(ctx, time.Second) {
+			}
+			done()
+		}
+	}
 }

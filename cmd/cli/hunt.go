@@ -69,7 +69,7 @@ Meanwhile, it spends at least half of its time on the search for other causes.`,
 	flags.StringSliceVar(&f.state.With, "with", nil, "faults to add, which few systems promise to survive: corrupt")
 	flags.StringSliceVar(&f.state.Ignore, "ignore", nil, "anomalies that you know, and that are no findings: stale-read")
 	flags.IntVar(&f.options.Jobs, "jobs", 0,
-		"how many scenarios run at the same time (default: 2 to 8 per CPU with child processes, else 1 per CPU)")
+		"how many scenarios run at the same time (default: 1 to 12 per CPU with child processes, else 1 per CPU)")
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,
 		"stop at the first anomaly; a later --resume shrinks its scenario")
 	flags.StringVar(&f.maxDisk, "max-disk", "2GB", "maximum size of the hunt's directory")

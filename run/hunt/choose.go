@@ -22,10 +22,10 @@ type Base draw.Base
 // only if no recipe applies to many runs in a row.
 func (h *hunt) choose(ctx context.Context, n int) (draw.Run, error) {
 	const mostSkipped = 32 * draw.GroupSize
-	one, timing, err := h.drawRun(n)
-	if errors.Is(err, draw.ErrUnfit) && timing != nil {
+	one, opened, err := h.drawRun(n)
+	if errors.Is(err, draw.ErrUnfit) && opened != nil {
 		select {
-		case <-timing:
+		case <-opened:
 			return h.choose(ctx, n)
 		case <-ctx.Done():
 		}
@@ -48,9 +48,9 @@ func (h *hunt) choose(ctx context.Context, n int) (draw.Run, error) {
 	return one, fmt.Errorf("no recipe applies to this system; change --only or --without%s", strings.Join(reasons, ""))
 }
 
-// drawRun draws the nth run so that it suits what the hunt has learned. If another run is timing
-// failovers, timing closes when that is over.
-func (h *hunt) drawRun(n int) (one draw.Run, timing chan struct{}, err error) {
+// drawRun draws the nth run so that it suits what the hunt has learned. If runs of an opening go
+// on, opened closes when one of them is over.
+func (h *hunt) drawRun(n int) (one draw.Run, opened chan struct{}, err error) {
 	h.choosing.Lock()
 	defer h.choosing.Unlock()
 	random := rand.New(rand.NewPCG(h.state.Seed+2, uint64(n)))
@@ -63,31 +63,38 @@ func (h *hunt) drawRun(n int) (one draw.Run, timing chan struct{}, err error) {
 		maps.Copy(l.Turns, learned.Turns)
 		l.Startup, l.Slower = learned.Startup, learned.Slower
 		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due()
-		l.Eased, l.Without = h.eased(learned.Ease), append(h.avoided(random), futile...)
-		l.TimeFailovers, timing = h.timing == nil && learned.Leader.open(), h.timing
+		l.Ease, l.Pace, l.Without = learned.Ease, draw.Pace(learned.Pace), append(h.avoided(random), futile...)
+		l.Running, opened = maps.Clone(h.openings), h.opened
 	})
 	one, err = h.Draw(l, h.state.Seed, n)
-	if err == nil && slices.Contains(futile, one.Workload.Name) && h.Chooses("workload.name") {
-		return draw.Run{}, timing, nil // its recipe keeps its turn
+	if err == nil && one.Recipe.Name != draw.FullSpeed && slices.Contains(futile, one.Workload.Name) &&
+		h.Chooses("workload.name") {
+		return draw.Run{}, opened, nil // its recipe keeps its turn
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	learned.Turns = l.Turns
 	if err != nil {
-		return draw.Run{}, timing, err
+		return draw.Run{}, opened, err
 	}
 	one.Expect.Allow = h.state.Ignore
 	learned.Moments.plan(one.Scenario)
-	if one.Recipe.Name == draw.Failovers {
-		h.timing = make(chan struct{})
+	if one.Recipe.Scope == draw.Opening {
+		if h.opened == nil {
+			h.openings, h.opened = make(map[string]int), make(chan struct{})
+		}
+		h.openings[one.Recipe.Name]++
 	}
-	return one, timing, nil
+	return one, opened, nil
 }
 
-// timed notes that the run which times failovers is over.
-func (h *hunt) timed() {
+// openingOver notes that a run of an opening is over, and that the hunt has learned from it.
+func (h *hunt) openingOver(recipe string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	close(h.timing)
-	h.timing = nil
+	close(h.opened)
+	h.opened = nil
+	if h.openings[recipe]--; slices.Max(slices.Collect(maps.Values(h.openings))) > 0 {
+		h.opened = make(chan struct{})
+	}
 }

@@ -121,7 +121,7 @@ nemesis: [{at: 1s, for: 1s, partition: [n1, rest]}]
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		h := &hunt{o: options(t, 1)}
+		h := &hunt{o: options(t, 1), jobs: newJobs(1)}
 		h.o.Run.Binary, h.o.Run.Start, h.examiner.ends.giveUp = "unused", memory.Start, time.Second
 		if r, err := h.playWhole(t.Context(), s, h.runDir(1), nil); err != nil || !seemsStuck(r) {
 			t.Errorf("the run is %+v; error: %v", r, err)

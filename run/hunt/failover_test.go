@@ -37,7 +37,7 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 			}
 			h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: time.Minute, Seed: 1}
 			h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
-			synctest.Test(t, func(t *testing.T) { until(t, h, state, func(s State) bool { return len(s.Verdicts) > 0 }) })
+			synctest.Test(t, func(t *testing.T) { until(t, h, state, func(s State) bool { return s.Learned.Leader.Known }) })
 			got := state.Learned.Leader
 			timed := 300*time.Millisecond <= got.Failover && got.Failover < 600*time.Millisecond
 			if !got.Leads || timed != c.failsOver || got.Forwards != (c.defects == "") || len(state.Findings) > 0 {

@@ -23,7 +23,7 @@ type Options struct {
 	Run     run.Options
 	Jobs    int   // runs at the same time
 	MaxDisk int64 // bytes
-	// UseIdle lets more scenarios run than Jobs allows, while processors of this machine are idle.
+	// UseIdle lets the number of runs follow the idle time of this machine. It begins at Jobs.
 	UseIdle bool
 	// StopOnAnomaly ends the hunt at the first anomaly, before it examines that.
 	StopOnAnomaly bool
@@ -49,7 +49,7 @@ type hunt struct {
 	*draw.Space
 	o     Options
 	play  player
-	room  func() float64 // the idle share of the machine
+	room  func() float64 // the idle share of the machine; nil: it is unknown
 	began time.Time
 	spent time.Duration // before this start
 
@@ -61,8 +61,9 @@ type hunt struct {
 
 	choosing sync.Mutex // the recipes take their turns one run at a time; it is taken before mu
 
-	mu       sync.Mutex    // guards the rest
-	timing   chan struct{} // closes when the run that times failovers is over; nil: none goes on
+	mu       sync.Mutex     // guards the rest
+	openings map[string]int // how many runs of each opening go on
+	opened   chan struct{}  // closes when the next of them is over
 	state    *State
 	running  map[int]string     // the recipes of the runs of the groups that go on; empty until one is drawn
 	stopped  []int              // the next run of each group that has given its job away
@@ -97,14 +98,15 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	job := repeating
-	if h.o.UseIdle {
-		o.Finishing = func() func() { return h.jobs.rest(job) }
-	}
+	o.Finishing = func() func() { return h.jobs.rest(job) }
 	if on != nil {
 		job = searching
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
-		h.locked(func() { o.StopOnAnomaly = !h.state.looksPast(s) })
+		h.locked(func() {
+			o.StopOnAnomaly = !h.state.looksPast(s) && draw.LastRecipe(s.Nemesis) != draw.Failovers
+			o.Hunt.Hurry = h.state.Learned.usualRecovery(s)
+		})
 	} else {
 		o.StopAt, o.GiveUp = h.examiner.ends.anomaly, h.examiner.ends.giveUp
 	}
@@ -138,9 +140,9 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 		h.sayProgress(ctx)
 		return nil
 	})
-	if h.o.UseIdle {
+	if h.o.UseIdle && h.room != nil {
 		workers.Go(func() error {
-			h.jobs.fill(ctx, h.o.Jobs, h.room)
+			h.jobs.fill(ctx, h.o.Jobs, h.room, h.overloaded)
 			return nil
 		})
 	}

@@ -60,6 +60,7 @@ func surveyed(t *testing.T, text string) *draw.Space {
 func surveyOf(t *testing.T, b draw.Base) *draw.Space {
 	t.Helper()
 	b.Path, b.Runtime = "store.yaml", process.Runtime{}
+	b.Without = append(b.Without, draw.Failovers, draw.FullSpeed, "plain-faults") // opening_test.go has them
 	s, err := draw.Survey(b)
 	if err != nil {
 		t.Fatal(err)
@@ -242,9 +243,9 @@ func checkSmallest(t *testing.T, dir string) {
 	if n := len(faults(small)); n != 2 || !bytes.Contains(text, []byte("10 of 10 runs of this file found lost-write")) {
 		t.Errorf("the smallest scenario has %d faults, want 2, and a count of its runs", n)
 	}
-	if w := small.Workload; small.Cluster.Nodes != 3 || w.Keys != 1 || w.Clients != 3 || w.Rate != 50 ||
+	if w := small.Workload; small.Cluster.Nodes != 3 || w.Keys != 1 || w.Clients != 3 || w.Rate > 50 ||
 		w.Duration > 3*time.Minute {
-		t.Errorf("%d nodes and %+v, want 3 nodes, 1 key, 3 clients, 50/s, and a short time", small.Cluster.Nodes, w)
+		t.Errorf("%d nodes and %+v, want 3 nodes, 1 key, 3 clients, at most 50/s, and a short time", small.Cluster.Nodes, w)
 	}
 	control, err := scenario.Load(dir + "/lost-write-1-control.yaml")
 	if err != nil {

@@ -99,25 +99,42 @@ func (j *jobs) change(do func()) {
 	j.changed = make(chan struct{})
 }
 
-// fill adds jobs while the machine has room, and removes them when it is busy, until ctx ends. A
-// run of a slow or a stuck system mostly waits, and nothing says beforehand how many of them fit.
-func (j *jobs) fill(ctx context.Context, usual int, room func() float64) {
-	// With less idle time, clients miss short anomalies.
-	const every, leastIdle, enoughIdle, mostTimes = 3 * time.Second, 0.15, 0.27, 4
-	j.change(func() { j.spare = 2 * usual })
-	for wait.For(ctx, every) {
-		switch idle := room(); {
-		case idle >= enoughIdle:
-			j.change(func() { j.size = min(j.size+max(1, usual/4), mostTimes*usual) })
-		case idle < leastIdle:
-			j.change(func() { j.size = max(j.size-max(1, usual/4), usual) })
+// fill lets the number of jobs follow the machine, until ctx ends. A run of a slow or a stuck
+// system mostly waits, and nothing says beforehand how many of them fit. So a further run begins
+// while the machine has room, and a run that ends has no successor while it has none. overloaded is
+// called if even the fewest jobs are too many.
+func (j *jobs) fill(ctx context.Context, usual int, room func() float64, overloaded func()) {
+	const leastIdle, enoughIdle = 0.1, 0.22 // with less idle time, clients miss short anomalies
+	const mostTimes, longOverload = 6, 20   // seconds
+	least, idle, busy := max(1, usual/2), 0.0, 0
+	for wait.For(ctx, time.Second) {
+		now := room()
+		idle = (idle + now) / 2 // the start of a cluster takes all processors for a moment
+		j.change(func() {
+			taken := j.taken[searching] + j.taken[repeating]
+			if busy++; idle >= leastIdle || taken > least {
+				busy = 0
+			}
+			switch {
+			case min(idle, now) >= enoughIdle:
+				j.size = min(max(j.size, taken+max(1, int(idle*float64(usual)))), mostTimes*usual)
+			case max(idle, now) < leastIdle:
+				j.size = max(min(j.size, taken-1), least)
+			}
+		})
+		if busy >= longOverload {
+			busy = 0
+			overloaded()
 		}
 	}
 }
 
 // room returns a function that says which share of the processors was idle since its last call.
-// That is 0 if half of the memory is in use.
+// That is 0 if half of the memory is in use. The function is nil if the machine does not say.
 func room() func() float64 {
+	if !machine.Sees() {
+		return nil
+	}
 	meter := machine.NewMeter()
 	return func() float64 {
 		if idle := meter.Idle(); machine.HalfFree() {

@@ -10,25 +10,28 @@ import (
 	"schism/scenario"
 )
 
-// The less of the machine a run needs, the more of them search at a time.
+// The less of the machine a run needs, the more of them search at a time. If even one is too much,
+// the runs get a lighter load.
 func TestHunt_FillsTheMachine(t *testing.T) {
-	in := fixed(t)
-	for needs, want := range map[float64]int{0.4: 2, 0.25: 3, 0.01: 8} {
+	in := few(t, store, "kill")
+	for needs, want := range map[float64]int{1: 1, 0.4: 2, 0.2: 4, 0.01: 12} {
 		synctest.Test(t, func(t *testing.T) {
-			h, running, most := &hunt{Space: in, o: options(t, 2)}, 0, 0
+			h, running, last := &hunt{Space: in, o: options(t, 2)}, 0, 0
 			h.o.UseIdle = true
 			h.room = func() (idle float64) {
-				h.locked(func() { idle = 1 - needs*float64(running) })
+				h.locked(func() { idle, last = max(0, 1-needs*float64(running)), running })
 				return idle
 			}
 			h.play = func(context.Context, *scenario.Scenario, string, *reuse) (*checker.Result, error) {
-				h.locked(func() { running, most = running+1, max(most, running+1) })
+				h.locked(func() { running++ })
 				defer h.locked(func() { running-- })
-				time.Sleep(29 * time.Second)
+				time.Sleep(29500 * time.Millisecond)
 				return &checker.Result{Verdict: checker.Valid}, nil
 			}
-			if err := h.run(t.Context(), &State{For: 50 * time.Second, Seed: 1}); err != nil || most != want {
-				t.Errorf("runs that need %v of the machine: %d at a time, want %d; error: %v", needs, most, want, err)
+			state := &State{For: 55 * time.Second, Seed: 1}
+			if err := h.run(t.Context(), state); err != nil || last != want || (state.Learned.Ease > 0) != (needs == 1) {
+				t.Errorf("runs that need %v of the machine: %d at a time, want %d; the ease is %d; error: %v", needs, last,
+					want, state.Learned.Ease, err)
 			}
 		})
 	}

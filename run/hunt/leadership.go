@@ -16,40 +16,36 @@ type leadership draw.Leadership
 // leastFailover is the shortest gap between two writes that is not chance.
 const leastFailover = 120 * time.Millisecond
 
-// open reports whether another run should time failovers. An anomaly may end such a run early.
-func (l *leadership) open() bool {
-	const mostTries = 3
-	return !l.Known && l.Tries < mostTries
-}
-
-// learn reads the history of such a run, and says what it has learned.
-func (l *leadership) learn(dir history.RunDir) string {
-	const untimed = "no failover could be timed"
+// learn reads the history of such a run, and says what it has learned. Clients that retry show
+// nothing about nodes that forward.
+func (l *leadership) learn(h *history.History, retries bool) string {
 	l.Tries++
-	h, err := history.Load(dir.History())
-	if err != nil {
-		return untimed
-	}
 	var gaps []time.Duration
+	killed := false
 	for _, f := range h.Struck() {
+		killed = f.F == "kill"
 		if gap, over := writeGap(h, f); over {
 			gaps = append(gaps, gap)
-		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover {
+		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover && (killed || !l.Known) {
 			l.Known, l.Leads = true, true
 			return "no node takes over from the leader, so later runs do not wait for that"
 		}
 	}
 	if len(gaps) == 0 {
-		return untimed
+		return "no failover could be timed"
 	}
-	slices.Sort(gaps)
-	median := gaps[len(gaps)/2].Round(10 * time.Millisecond)
-	l.Known, l.Leads = true, median >= leastFailover
-	if !l.Leads {
-		return "writes seem to need no leader, so later runs do not wait for elections"
+	gap, how := median(gaps).Round(10*time.Millisecond), "killed"
+	if !killed {
+		l.AfterCut, how = gap, "cut off"
 	}
-	l.Failover, l.Forwards = median, forwards(h)
-	return fmt.Sprintf("writes stop for %v when the leader fails; later runs aim at it and at its successors", median)
+	if killed || !l.Known {
+		l.Known, l.Leads, l.Failover = true, gap >= leastFailover, 0
+		if !l.Leads {
+			return "writes seem to need no leader, so later runs do not wait for elections"
+		}
+		l.Failover, l.Forwards = gap, !retries && forwards(h)
+	}
+	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that", gap, how)
 }
 
 // forwards reports whether nearly all of the last writes were served. All nodes are back then.

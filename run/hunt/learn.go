@@ -1,11 +1,9 @@
 package hunt
 
 import (
-	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"schism/checker"
@@ -14,13 +12,16 @@ import (
 	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/draw"
 	"schism/scenario"
+	"schism/workload"
 )
 
 // experience is what a hunt has learned about its system.
 type experience struct {
 	// Startup is how long the last new cluster took until it was ready.
 	Startup time.Duration `json:"startup,omitempty"`
-	// Ease is how often the load was halved, because a kind of operation never succeeded in a run.
+	// Pace is how fast the system is.
+	Pace pace `json:"pace,omitzero"`
+	// Ease is how often the load was halved, because the system or the machine did not take it.
 	// Calm counts the runs since it last changed.
 	Ease int `json:"ease,omitempty"`
 	Calm int `json:"calm,omitempty"`
@@ -42,13 +43,25 @@ type experience struct {
 const (
 	mostEase   = 4
 	mostSlower = 4
-	calmRuns   = 30 // after which the hunt tries twice the load
+	calmRuns   = 20 // after which the hunt tries twice the load
 	seldom     = 16 // one of so many runs may still have what is mostly in vain
 )
 
 // futile reports whether a workload or a kind of fault makes many of its runs vacuous.
 func (l *experience) futile(name string) bool {
 	return l.InVain[name] >= 2 && 3*l.InVain[name] > l.Used[name]
+}
+
+// measure learns the times of the system from a run, and says what is new.
+func (l *experience) measure(one draw.Run, past *history.History) string {
+	l.Pace.learnLatency(past)
+	switch retry := one.Workload.Retry; one.Recipe.Name {
+	case draw.Failovers:
+		return l.Leader.learn(past, retry != "" && retry != workload.RetryNone)
+	case draw.FullSpeed:
+		return l.Pace.learnCapacity(past)
+	}
+	return ""
 }
 
 // learn notes why a run of the search was vacuous, if it was.
@@ -76,14 +89,30 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 	l.Calm++
 	switch {
 	case starved && !l.futile(s.Workload.Name):
-		l.Calm = 0
-		if l.Ease < mostEase && len(h.eased(1)) > 0 {
-			l.Ease++
-			h.o.Say("the next runs have fewer clients, more keys and longer time-outs")
-		}
+		h.ease("a kind of operation never succeeded")
 	case l.Calm >= calmRuns && l.Ease > 0:
 		l.Ease, l.Calm = l.Ease-1, 0
 	}
+}
+
+// ease halves the load of the next runs, if the hunt chooses any part of it.
+func (h *hunt) ease(why string) {
+	l := &h.state.Learned
+	l.Calm = 0
+	paths := []string{"workload.clients", "workload.rate", "workload.keys", "workload.timeout"}
+	if l.Ease < mostEase && slices.ContainsFunc(paths, func(p string) bool { return h.Chooses(p) && !h.Varies(p) }) {
+		l.Ease++
+		h.o.Say("%s, so the next runs have fewer clients, more keys and longer time-outs", why)
+	}
+}
+
+// overloaded eases the load once. More would not help if other programs keep the machine busy.
+func (h *hunt) overloaded() {
+	h.locked(func() {
+		if h.state.Learned.Ease == 0 {
+			h.ease("the machine is busy")
+		}
+	})
 }
 
 // blame reports whether a run is vacuous because a kind of operation never succeeded. culprit is
@@ -135,17 +164,4 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 		}
 	}
 	return kinds
-}
-
-// eased returns the settings of a load that was halved several times, and spread over more keys.
-// It leaves out those that the user has decided.
-func (h *hunt) eased(times int) []string {
-	set := []string{
-		fmt.Sprintf("workload.clients=%d", max(10, 40>>times)), fmt.Sprintf("workload.rate=%d/s", 240>>times),
-		fmt.Sprintf("workload.keys=%d", 3<<times), fmt.Sprintf("workload.timeout=%ds", 1+times),
-	}
-	return slices.DeleteFunc(set, func(setting string) bool {
-		path, _, _ := strings.Cut(setting, "=")
-		return times == 0 || !h.Chooses(path) || h.Varies(path)
-	})
 }

@@ -97,7 +97,7 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 `
 	in := surveyed(t, text)
 	synctest.Test(t, func(t *testing.T) {
-		h := &hunt{Space: in, o: options(t, 1), state: &State{Seed: 1}}
+		h := &hunt{Space: in, o: options(t, 1), state: &State{Seed: 1}, jobs: newJobs(1)}
 		h.o.Run.Binary = "unused"
 		on := &reuse{dir: h.path("cluster")}
 		on.instead = func(ctx context.Context, r cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
@@ -130,6 +130,7 @@ func TestHunt_SlowRecovery(t *testing.T) {
 	late := []checker.Worth{{Code: history.CodeLateRecovery}}
 	var waits []time.Duration
 	for _, verdict := range []checker.Verdict{checker.Invalid, checker.Vacuous, checker.Valid} {
+		h.state.Learned.Turns = nil // the same run each time
 		s, err := h.choose(t.Context(), 1)
 		if err != nil {
 			t.Fatal(err)

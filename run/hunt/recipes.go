@@ -23,7 +23,7 @@ func ReadRecipes(folder string) (map[string]string, error) { return draw.ReadFol
 func RecipeTopics(files map[string]string) (topics []scenario.Topic, err error) {
 	all, err := draw.All(files)
 	scopes := map[draw.Scope]string{
-		draw.Opening: "It writes the first run of a hunt",
+		draw.Opening: "It writes some of the first runs of a hunt",
 		draw.Quick:   "It writes a whole run",
 		draw.Theme:   "It is a theme, so it writes a whole run and may change the workload",
 		draw.Episode: "It writes an episode, which is a part of a run",
@@ -49,11 +49,8 @@ type Account struct {
 }
 
 // charge adds a run of the search to the accounts. r is nil if it has no verdict.
-func (h *hunt) charge(n int, one draw.Run, r *checker.Result, took time.Duration) {
-	times := make(map[string]time.Duration)
-	if past, err := history.Load(history.RunDir(h.runDir(n)).History()); err == nil { // else no fault has struck
-		times = draw.TimeOfRecipes(one.Scenario, past)
-	}
+func (h *hunt) charge(one draw.Run, r *checker.Result, past *history.History, took time.Duration) {
+	times := draw.TimeOfRecipes(one.Scenario, past)
 	times[one.Recipe.Name] = took
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -24,6 +24,7 @@ func (h *hunt) load(ctx context.Context, state *State) error {
 	}
 	h.state, h.began, h.spent, h.running = state, time.Now(), state.Spent, make(map[int]string)
 	h.jobs = newJobs(h.o.Jobs)
+	h.jobs.spare = 2 * h.o.Jobs
 	h.examiner = examiner{findings: h.findings(), host: h, jobs: h.jobs}
 	state.Format = format
 	if state.Verdicts == nil {

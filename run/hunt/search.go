@@ -43,9 +43,9 @@ func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 		if err != nil {
 			return err
 		}
-		// After any other verdict, a fault may have stayed behind. A theme may leave much data.
-		clean := r != nil && (r.Verdict == checker.Valid || r.Verdict == checker.Vacuous)
-		if !clean || lingers(one.Scenario) || one.Recipe.Scope == draw.Theme {
+		// After any other verdict, the cluster may not work. A theme or a burst may leave much data.
+		clean := r != nil && r.Verdict == checker.Valid
+		if !clean || lingers(one.Scenario) || one.Recipe.Scope == draw.Theme || one.Recipe.Name == draw.FullSpeed {
 			end()
 		}
 	}
@@ -61,9 +61,9 @@ const clusters = "cluster-"
 // that happens again and again, it is an error.
 func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*checker.Result, error) {
 	const mostFailures = 5
-	s, timing := one.Scenario, one.Recipe.Name == draw.Failovers
-	if timing {
-		defer h.timed()
+	s := one.Scenario
+	if one.Recipe.Scope == draw.Opening {
+		defer h.openingOver(one.Recipe.Name)
 	}
 	h.locked(func() { h.running[n] = one.Recipe.Name })
 	earlier, began := on.runs, time.Now()
@@ -79,7 +79,11 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		}
 		return nil, os.RemoveAll(h.runDir(n))
 	}
-	h.charge(n, one, r, time.Since(began))
+	past, unread := history.Load(history.RunDir(h.runDir(n)).History())
+	if unread != nil { // its clients had not begun
+		past = new(history.History)
+	}
+	h.charge(one, r, past, time.Since(began))
 	failures := 0
 	h.locked(func() {
 		h.state.noteWaste(n, s, r, err)
@@ -88,8 +92,8 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		} else {
 			h.learn(s, r)
 			h.state.Learned.Moments.learn(history.RunDir(h.runDir(n)))
-			if timing {
-				h.o.Say("run %d: %s", n, h.state.Learned.Leader.learn(history.RunDir(h.runDir(n))))
+			if learned := h.state.Learned.measure(one, past); learned != "" {
+				h.o.Say("run %d: %s", n, learned)
 			}
 		}
 		h.failures = failures

@@ -24,6 +24,6 @@ func seemsStuck(r *checker.Result) bool { return slices.Contains(r.IncidentKinds
 
 // usualRecovery returns a time in which the system comes back if it is not stuck.
 func (l *experience) usualRecovery(s *scenario.Scenario) time.Duration {
-	usual := max(3*time.Second, 4*l.Leader.Failover, 6*s.ElectionTimeout(), 2*l.Startup)
+	usual := max(3*time.Second, 4*l.Leader.Failover, 2*l.Leader.AfterCut, 6*s.ElectionTimeout(), 2*l.Startup)
 	return (usual << l.Slower).Round(time.Second)
 }

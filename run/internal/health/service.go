@@ -162,6 +162,13 @@ func (s *Service) NoteLastRead(node string, ok bool) {
 // ended.
 func (s *Service) written() bool { return len(s.Fastest()) > 0 }
 
+// EverWritten reports whether any write has succeeded.
+func (s *Service) EverWritten() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.of(writes).last) > 0
+}
+
 // stalled reports whether the system has served writes, but none since the last fault began or
 // ended.
 func (s *Service) stalled() bool {

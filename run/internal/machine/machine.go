@@ -58,6 +58,12 @@ func (m *Meter) Idle() float64 {
 	return max(0, m.spare-last.spare) / max(1, m.all-last.all)
 }
 
+// Sees reports whether Idle can be more than 0 on this machine.
+func Sees() bool {
+	processors := strings.Count(proc("stat"), "\ncpu")
+	return 0 < processors && processors <= runtime.GOMAXPROCS(0)
+}
+
 // Share returns the share of a processor that a busy process gets: 1 on an idle machine, and if the
 // kernel does not say. Many short wake-ups make the load high while processors are still idle, but
 // a process that lacked time would have used that.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/history"
 )
 
 // Cluster is a replicated store for every workload. Its nodes can be killed, paused and cut off.
@@ -98,6 +99,9 @@ func (c *Cluster) StartNode(_ context.Context, name string) error {
 	}
 	return errors.Join(err, log.Close())
 }
+
+// LogFile implements cluster.Logs.
+func (c *Cluster) LogFile(name string) string { return history.RunDir(c.spec.Dir).NodeLog(name) }
 
 // KillNode stops a node.
 func (c *Cluster) KillNode(_ context.Context, name string) error {

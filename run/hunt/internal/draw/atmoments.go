@@ -99,8 +99,8 @@ func (e *episode) atMoment(m Moment) steps {
 // busy raises the load during some steps, if the system takes that. Then a node that is away falls
 // far behind, and the next snapshot comes soon.
 func (e *episode) busy(inner steps) steps {
-	const rate = 400
-	if now := e.base.Workload.Rate; !e.canRaiseLoad() || now == 0 || now >= rate {
+	rate := e.lessons.burst(400)
+	if now := float64(e.base.Workload.Rate); !e.canRaiseLoad() || now == 0 || now >= rate {
 		return inner
 	}
 	return e.atRate(rate, inner)

@@ -40,7 +40,7 @@ func (e *episode) catchingUp(burst bool) steps {
 	}
 	absence := wait(max(behind, e.beats(failover)))
 	if burst {
-		absence = e.atRate(2000, absence)
+		absence = e.atRate(e.lessons.burst(2000), absence)
 	}
 	round := during(e.fault(isolating(kind), same), absence)
 	for range strikes {

@@ -37,9 +37,9 @@ func (e *episode) changes() (all steps) {
 	if all == nil {
 		return nil
 	}
-	e.elects = e.elects && c.survivesLoss() // of two members, none can take over
 	var after []steps
-	if one, _ := e.nextEpisode(e.random.Uint64()); one != nil {
+	if c.survivesLoss() { // of two members, none can take over, and none is a minority
+		one, _ := e.nextEpisode(e.random.Uint64())
 		after = append(after, one)
 	}
 	if e.can("kill") {
@@ -144,7 +144,7 @@ func (c *changer) among(change step) steps {
 	}
 	switch {
 	case inside && c.chance(60): // the node may learn of the change only from a snapshot
-		return during(c.fault(isolating(kind), c.follower()), during(change), c.fallingBehind())
+		return during(c.fault(isolating(kind), c.follower()), during(change), c.manyMissed())
 	case inside:
 		return during(c.fault(isolating(kind), victim), c.wait(unnoticed, failover), during(change))
 	}

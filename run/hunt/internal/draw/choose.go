@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/nemesis"
 	"schism/scenario"
@@ -40,7 +41,8 @@ type Turn struct {
 }
 
 // Turns has the turns by the names of the recipes. A hunt on a slow system has only a few dozen
-// episodes, and a random choice would leave some recipes out.
+// episodes, and a random choice would leave some recipes out. It also has an entry such as
+// plain-faults/kill for each part of an opening that is done.
 type Turns map[string]Turn
 
 // Draw returns the nth run of a hunt, and advances l.Turns. All runs of a group have the same
@@ -77,7 +79,9 @@ func (w *writer) choose(scope Scope, write func(*Recipe) error) (*Recipe, error)
 			turns[r.Name] = Turn{Due: w.firstTurn(r)}
 		}
 	}
-	slices.SortStableFunc(recipes, func(a, b *Recipe) int { return cmp.Compare(turns[a.Name].Due, turns[b.Name].Due) })
+	if scope != Opening { // those come in their order, until they are done
+		slices.SortStableFunc(recipes, func(a, b *Recipe) int { return cmp.Compare(turns[a.Name].Due, turns[b.Name].Due) })
+	}
 	for i, r := range recipes {
 		now, err := turns[r.Name].Due, redraw(r, write)
 		next := Turn{Due: now + 1/w.weight(r)}
@@ -102,12 +106,13 @@ func (w *writer) weight(r *Recipe) float64 {
 	return float64(r.Weight) * r.factor(w)
 }
 
-// firstTurn returns when a recipe is first due. Whole runs always begin in the same order. For
-// episodes the seed decides, so that several short hunts try different ones.
+// firstTurn returns when a recipe is first due: before any has its second turn, so that a short
+// hunt tries the rare ones too. Whole runs always begin in the same order. For episodes the seed
+// decides, so that several short hunts try different ones.
 func (w *writer) firstTurn(r *Recipe) float64 {
-	share := 0.5
+	share := 0.5e-4
 	if r.Scope == Episode {
-		share = w.random.Float64()
+		share *= 2 * w.random.Float64()
 	}
 	return share / max(float64(r.Weight), w.weight(r))
 }
@@ -166,7 +171,12 @@ func (w *writer) accept(sequences ...steps) (*scenario.Scenario, error) {
 		nests = nests || slices.ContainsFunc(sequence, func(s step) bool { return len(s.Meanwhile) > 0 })
 		// The first write shows what the system owes later. Without a command for the leader, the clients
 		// also start before the first election.
-		schedule = append(schedule, nemesis.Entry{At: w.beat, Sequence: true, Steps: join(w.untilWritten(), sequence)})
+		first := w.untilWritten()
+		if first != nil {
+			first[0].For = w.firstPatience() + w.base.Workload.Timeout
+		}
+		schedule = append(schedule, nemesis.Entry{At: min(w.beat, time.Second), Sequence: true,
+			Steps: join(first, sequence)})
 	}
 	if nests && w.Flat {
 		return nil, unfit("it has a fault during another one")

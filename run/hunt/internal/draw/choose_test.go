@@ -67,6 +67,7 @@ func TestChoose_NoBurst(t *testing.T) {
 func TestChoose_Bug(t *testing.T) {
 	s := surveyOf(t, Base{Text: []byte(store), Only: []string{"nested"}})
 	s.recipes[len(s.recipes)-1].write = func(e *episode) steps { return during(e.strike("kil: one")) }
+	s.recipes = s.recipes[1:] // the opening
 	_, err := s.Draw(Lessons{Turns: make(Turns)}, 1, 1)
 	if err == nil || errors.Is(err, ErrUnfit) || !strings.Contains(err.Error(), "the recipe nested: kil: one") {
 		t.Errorf("the error is %v", err)
@@ -110,6 +111,7 @@ func TestDraw_OnlyAndWithout(t *testing.T) {
 
 func TestDraw_NoneApplies(t *testing.T) {
 	s := surveyOf(t, Base{Text: []byte(store), Only: []string{"late-heir"}, Without: []string{"transfer"}})
+	s.recipes = s.recipes[1:] // the opening
 	l := Lessons{Turns: make(Turns)}
 	_, err := s.Draw(l, 1, 1)
 	if !errors.Is(err, ErrUnfit) || l.Turns["late-heir"].Unfit != "it needs the fault transfer" {

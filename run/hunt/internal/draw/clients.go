@@ -44,8 +44,9 @@ func (d *draft) patientClients(least time.Duration) {
 }
 
 // writeOnce lets about so many operations a second go to keys that are written only once. Otherwise
-// later writes cover what a node has lost.
+// later writes cover what a node has lost. A slow system gets fewer: the run must read them all.
 func (d *draft) writeOnce(perSecond float64) {
+	perSecond *= d.lessons.usualRate() / highestRate
 	if now := d.base.Workload; now.WriteOnce == 0 && now.Rate > 0 {
 		d.try(fmt.Sprintf("workload.write-once=%.0f%%", min(max(100*perSecond/float64(now.Rate), 5), 80)))
 	}
@@ -73,7 +74,7 @@ func (d *draft) attempt() time.Duration {
 }
 
 // canRaiseLoad is false if the hunt has had to ease the load.
-func (w *writer) canRaiseLoad() bool { return w.can("load") && len(w.lessons.Eased) == 0 }
+func (w *writer) canRaiseLoad() bool { return w.can("load") && w.lessons.Ease == 0 }
 
 // atRate changes the rate of the clients during some steps.
 func (e *episode) atRate(perSecond float64, inner ...steps) steps {

@@ -28,7 +28,7 @@ func (e *episode) comeback() steps {
 	other, _ := e.deposing()
 	switch {
 	case e.elects && e.chance(25): // it returns into an election
-		return during(away, inner, e.second(e.fault(isolating(other), nemesis.Leader), away))
+		return during(away, inner, e.secondLeader(e.fault(isolating(other), nemesis.Leader), away))
 	case call != nil && e.chance(70):
 		within := e.beats(failover) + e.lessons.Startup.Round(time.Second)
 		inner = join(inner, steps{{Until: nemesis.UntilMoment(call), For: within, End: away.Name}}, e.crash(same))
@@ -44,16 +44,21 @@ func (e *episode) comeback() steps {
 	return during(away, inner)
 }
 
-// fallingBehind writes a wait during which the log grows fast, if the system takes that load.
+// fallingBehind writes a wait during which the log grows fast, once the other nodes write.
 func (e *episode) fallingBehind() steps {
+	if e.elects && e.canRaiseLoad() { // the node may have led
+		return join(e.untilWritten(), e.manyMissed())
+	}
+	return e.manyMissed()
+}
+
+// manyMissed is fallingBehind for a cluster that may be unable to write.
+func (e *episode) manyMissed() steps {
 	absence := wait(max(2500*time.Millisecond, e.beats(failover)))
 	if !e.canRaiseLoad() {
 		return absence
 	}
-	if e.elects { // the node may have led
-		return join(e.untilWritten(), e.atRate(1000, absence))
-	}
-	return e.atRate(1000, absence)
+	return e.atRate(e.lessons.burst(1000), absence)
 }
 
 // callOfCatchUp returns a call that a node may make while it catches up, or nil if the run has no

@@ -15,7 +15,7 @@ import (
 // dimension is a setting of every scenario that makes a difference.
 type dimension struct {
 	path string
-	draw func(random *rand.Rand, soFar *scenario.Scenario) string // nil: only some runs choose it
+	draw func(random *rand.Rand, soFar *draft) string // nil: only some runs choose it
 }
 
 // dimensions returns what a hunt varies besides faults, in the order in which it chooses. Later
@@ -27,27 +27,25 @@ func dimensions() []dimension {
 		{"cluster.spares", nil},
 		{"workload.name", oneOf(append(workload.Names(), slices.Repeat(revealing, 4)...)...)},
 		{"workload.mix", drawMix},
-		{"workload.clients", oneOf("10", "20", "30", "30", "60")},
+		{"workload.clients", drawClients},
 		{"workload.watchers", oneOf("true")},
-		{"workload.rate", oneOf("60/s", "60/s", "150/s", "150/s", "150/s", "150/s", "600/s")},
-		{"workload.keys", oneOf("1", "3", "20")},
-		{"workload.timeout", oneOf("500ms", "500ms", "2s", "6s")},
+		{"workload.rate", drawRate},
+		{"workload.keys", drawKeys},
+		{"workload.timeout", drawTimeout},
 		{"workload.aborts", oneOf("0%", "10%")},
 	}
 }
 
-func oneOf(values ...string) func(*rand.Rand, *scenario.Scenario) string {
-	return func(random *rand.Rand, _ *scenario.Scenario) string { return pick(random, values...) }
+func oneOf(values ...string) func(*rand.Rand, *draft) string {
+	return func(random *rand.Rand, _ *draft) string { return pick(random, values...) }
 }
 
 // drawMix gives a share to each operation of the workload that the driver has, and leaves some out
 // if there are many. Reads are mostly few, because the watchers read too.
-func drawMix(random *rand.Rand, s *scenario.Scenario) string {
-	kind, _ := workload.Find(s.Workload.Name) // Parse has checked the name
-	mix := s.Client.Options.Operations().Mix(kind)
-	left := len(mix)
-	var shares []string
-	for _, f := range slices.Sorted(maps.Keys(mix)) {
+func drawMix(random *rand.Rand, d *draft) string {
+	kind, _ := workload.Find(d.base.Workload.Name) // Parse has checked the name
+	left := len(d.base.Client.Options.Operations().Mix(kind))
+	return mixOf(d.base, func(f string) int {
 		share := pick(random, 4, 9)
 		if f == history.Read {
 			share = pick(random, 1, 1, 1, 4, 20)
@@ -57,7 +55,16 @@ func drawMix(random *rand.Rand, s *scenario.Scenario) string {
 				share = 1
 			}
 		}
-		shares = append(shares, fmt.Sprintf("%s: %d", f, share))
+		return share
+	})
+}
+
+// mixOf returns the text of a mix for the operations of the workload that the driver has.
+func mixOf(s *scenario.Scenario, share func(f string) int) string {
+	kind, _ := workload.Find(s.Workload.Name)
+	var shares []string
+	for _, f := range slices.Sorted(maps.Keys(s.Client.Options.Operations().Mix(kind))) {
+		shares = append(shares, fmt.Sprintf("%s: %d", f, share(f)))
 	}
 	return "{" + strings.Join(shares, ", ") + "}"
 }

@@ -46,10 +46,7 @@ func (s *Space) newDraft(l Lessons, seed uint64, n int) (d *draft, err error) {
 		if within(dim.path, "cluster") {
 			random = ofGroup
 		}
-		d.try(dim.path + "=" + dim.draw(random, d.base))
-	}
-	for _, setting := range l.Eased {
-		d.try(setting)
+		d.try(dim.path + "=" + dim.draw(random, d))
 	}
 	if l.Leader.Leads {
 		d.guess()
@@ -86,10 +83,9 @@ func (d *draft) try(settings ...string) bool {
 	return err == nil
 }
 
-// propose is try for a setting that the user or a lesson may have decided.
+// propose is try for a setting that the user may have decided.
 func (d *draft) propose(path string, value any) {
-	learned := slices.ContainsFunc(d.lessons.Eased, func(s string) bool { return strings.HasPrefix(s, path+"=") })
-	if d.isOpen(path) && !learned {
+	if d.isOpen(path) {
 		d.try(fmt.Sprintf("%s=%v", path, value))
 	}
 }
@@ -132,6 +128,9 @@ func (d *draft) writesEverywhere() bool {
 	w, serving := d.base.Workload, len(d.base.Layout().Serving(d.base.Nodes()))
 	return w.Mix != scenario.Mix{Read: w.Mix.Read} && len(d.base.Writers()) == serving && w.Clients >= serving
 }
+
+// members returns the nodes that run from the start.
+func (d *draft) members() []string { return d.base.Layout().Founders(d.base.Nodes()).Nodes }
 
 func (d *draft) chance(percent int) bool { return d.random.IntN(100) < percent }
 

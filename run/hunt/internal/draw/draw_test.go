@@ -53,8 +53,16 @@ func surveyOf(t *testing.T, b Base) *Space {
 	return s
 }
 
-// firstRuns returns the first runs of a hunt that learns nothing more.
-func firstRuns(t *testing.T, s *Space, l Lessons, count int) (runs []Run) {
+// firstRuns returns the first runs after the opening, of a hunt that learns nothing more.
+func firstRuns(t *testing.T, s *Space, l Lessons, count int) []Run {
+	t.Helper()
+	all := s.recipes
+	defer func() { s.recipes = all }()
+	s.recipes = filter(all, func(r *Recipe) bool { return r.Scope != Opening })
+	return runsOf(t, s, l, count)
+}
+
+func runsOf(t *testing.T, s *Space, l Lessons, count int) (runs []Run) {
 	t.Helper()
 	l.Turns = make(Turns)
 	for n := 1; n <= count; n++ {

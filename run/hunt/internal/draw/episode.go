@@ -67,7 +67,7 @@ func isolating(name string) form {
 func (e *episode) fault(f form, nodes nemesis.Selector) step {
 	text, chooses := decide(string(f), e.random), false
 	switch {
-	case cmp.Or(nodes, e.victims) == nemesis.All && strings.Contains(text, string(nemesis.Rest)):
+	case cmp.Or(nodes, e.victims) == nemesis.All && rest().MatchString(text):
 		nodes = nemesis.One
 	case nodes != same || !strings.Contains(text, "$nodes"):
 	case e.chosenBy != "":
@@ -103,6 +103,23 @@ func (e *episode) second(fault, first step) steps {
 	return during(fault, end(first), wait(e.beats(failover/2)))
 }
 
+// secondLeader is second for a failure of the leader. It mostly stays until a write succeeds: a
+// wrong vote may block the election only as long as a node is away.
+func (e *episode) secondLeader(fault, first step) steps {
+	if e.chance(40) {
+		return e.second(fault, first)
+	}
+	return during(fault, end(first), e.takeover())
+}
+
+// opens reports whether a part of an opening has yet to come, and counts it as done.
+func (e *episode) opens(part string) bool {
+	key := e.recipe + "/" + part
+	_, done := e.lessons.Turns[key]
+	e.lessons.Turns[key] = Turn{}
+	return !done
+}
+
 // crashTime is how long a crash lasts after which the nodes start again at once.
 const crashTime = 10 * time.Millisecond
 
@@ -130,10 +147,12 @@ func (w *writer) powerLoss() string {
 // deposing chooses a kind of failure after which the others need a new leader. A leader whose disk
 // fails may stay.
 func (w *writer) deposing() (kind string, ok bool) {
-	k, ok := w.weighted(func(k nemesis.Kind) bool {
-		return k.Traits.Isolation != "" || k.Form.Class == nemesis.StopsNodes && !k.Traits.MayExit
-	})
+	k, ok := w.weighted(deposes)
 	return k.Name, ok
+}
+
+func deposes(k nemesis.Kind) bool {
+	return k.Traits.Isolation != "" || k.Form.Class == nemesis.StopsNodes && !k.Traits.MayExit
 }
 
 // kind chooses a fault of one of the classes, if the run has any.

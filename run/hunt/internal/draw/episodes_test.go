@@ -54,9 +54,6 @@ func TestEpisodes(t *testing.T) {
 func TestRecipes_All(t *testing.T) {
 	s := surveyed(t, store, everything...)
 	for _, r := range s.recipes {
-		if r.Scope == Opening { // the hunt knows this system's time-out
-			continue
-		}
 		if !strings.Contains(r.About, ". ") || !strings.HasSuffix(r.About, ".") {
 			t.Errorf("%s must say what happens, and which bugs that shows: %q", r.Name, r.About)
 		}

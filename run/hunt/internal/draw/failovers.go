@@ -3,6 +3,7 @@ package draw
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"schism/nemesis"
@@ -11,27 +12,47 @@ import (
 // LongestFailover is the least time that a run waits for another leader when it times failovers.
 const LongestFailover = 20 * time.Second
 
-// failovers takes the leader away three times, so that the hunt can time the writes. Most episodes
-// need the leader and the election time-out, and few scenarios give both.
+// failovers takes the leader away a few times, so that the hunt can time the writes. One run kills
+// it, and another one cuts it off: many systems notice a closed connection much sooner than
+// silence.
 func (e *episode) failovers() (all steps) {
-	if !e.lessons.TimeFailovers || e.Leads && e.base.ElectionTimeout() > 0 {
-		return e.lacks("the hunt knows the leader and its time-out")
+	const mostTries = 4
+	kinds := e.possible("kill", "partition", "pause")
+	kinds = kinds[:min(len(kinds), 2)]
+	i := slices.IndexFunc(kinds, e.opens)
+	if known := e.lessons.Leader; i < 0 && !known.Known && known.Tries < mostTries && e.lessons.Running[Failovers] == 0 {
+		i = 0
 	}
-	kinds := e.possible("kill", "partition", "pause") // after a kill, no client hangs at the leader
+	if i < 0 || len(kinds) == 0 {
+		return e.lacks("the hunt has timed the failovers that it can")
+	}
 	e.guess()
 	e.beat = cmp.Or(e.base.ElectionTimeout(), time.Second/2)
 	e.registers()
-	e.propose("workload.rate", "150/s")
-	e.propose("workload.timeout", "500ms")
-	if len(kinds) == 0 || !e.writesEverywhere() {
+	e.propose("workload.rate", perSecond(max(e.lessons.usualRate(), 100/float64(1+e.lessons.Ease))))
+	e.propose("workload.clients", min(30, e.mostClients()))
+	e.propose("workload.timeout", e.lessons.shortTimeout())
+	if !e.writesEverywhere() {
 		return nil
 	}
-	within := max(LongestFailover, 4*e.beat)
-	for range 3 {
-		all = join(all, during(e.fault(isolating(kinds[0]), nemesis.Leader),
+	rounds, within := 3, max(LongestFailover, 4*e.beat)
+	if kinds[i] != "kill" {
+		rounds, within = 2, 2*within
+	}
+	for range rounds {
+		all = join(all, during(e.fault(isolating(kinds[i]), nemesis.Leader),
 			until(nemesis.UntilLeaderChanged, within), until(nemesis.UntilWritten, within)), e.recovery(2))
 	}
 	return all
+}
+
+// beatOfCuts returns the beat for faults that make a node silent. It is the usual one, unless the
+// system notices those much later.
+func (w *writer) beatOfCuts() time.Duration {
+	if slow := min(w.lessons.Leader.AfterCut/2, 10*time.Second); slow > w.beat*3/2 {
+		return slow.Round(10 * time.Millisecond)
+	}
+	return w.beat
 }
 
 // expectFailover lets the run demand writes of any healthy majority, if the system replaces its
@@ -40,6 +61,10 @@ func (d *draft) expectFailover() {
 	failover := cmp.Or(d.lessons.Leader.Failover, 2*d.base.ElectionTimeout())
 	if failover > 0 && d.base.Timeouts.Failover == 0 && len(d.base.Nodes()) >= FewestNodes {
 		d.try(fmt.Sprintf("timeouts.failover=%v", max(failover, d.lessons.Startup/2).Round(10*time.Millisecond)))
+	}
+	slowest := max(usualSlowest, d.lessons.Leader.AfterCut*3/2).Round(time.Second)
+	if limit := d.base.LivenessLimits().Outage; 0 < limit && limit < 3*d.lessons.Leader.AfterCut {
+		d.propose("timeouts.slowest", slowest)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	"schism/nemesis"
 )
@@ -34,7 +33,7 @@ func (e *episode) fromFile(r *Recipe) (all steps) {
 // read reads a file with new choices. Survey has reported its mistakes.
 func (e *episode) read(r *Recipe) *recipeFile {
 	text, nodes := decide(r.Text, e.random), e.victims
-	if nodes == nemesis.All && strings.Contains(text, string(nemesis.Rest)) {
+	if nodes == nemesis.All && rest().MatchString(text) {
 		nodes = nemesis.One
 	}
 	f, d := decodeRecipe(r.Path, e.fill(text, nodes))

@@ -33,21 +33,24 @@ client: {driver: etcd}
 	for name, system := range map[string]struct {
 		text   string
 		leader Leadership
+		pace   Pace
 	}{
 		"bundled-store": {text: `
 name: store
 cluster: {system: raft-kv, options: {election-timeout: 300ms, control: true, clock-error: 0.5}}
 vary: {workload: [{retry: none}, {retry: same-identity}]}
-`},
+`, leader: Leadership{Known: true, Leads: true, Failover: 400 * time.Millisecond},
+			pace: Pace{time.Millisecond, 5000, 300 * time.Millisecond}},
 		"binary-with-leader": {fmt.Sprintf(binary, `, leader: "echo n1"`),
-			Leadership{Known: true, Leads: true, Failover: 2 * time.Second, Forwards: true}},
-		"binary-without-leader": {fmt.Sprintf(binary, ""), Leadership{Known: true}},
+			Leadership{Known: true, Leads: true, Failover: 2 * time.Second, AfterCut: 15 * time.Second, Forwards: true},
+			Pace{100 * time.Millisecond, 200, time.Second}},
+		"binary-without-leader": {fmt.Sprintf(binary, ""), Leadership{Known: true}, Pace{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var got strings.Builder
-			l := Lessons{Startup: time.Second, Leader: system.leader, Moments: seen}
-			for i, one := range firstRuns(t, surveyed(t, system.text), l, 64) {
+			l := Lessons{Startup: time.Second, Leader: system.leader, Moments: seen, Pace: system.pace}
+			for i, one := range runsOf(t, surveyed(t, system.text), l, 64) {
 				fmt.Fprintf(&got, "run %d: %s\n%s\n", i+1, one.Recipe.Name, describe(one.Scenario))
 			}
 			compareGolden(t, filepath.Join("testdata", name+".golden"), got.String())

@@ -13,15 +13,13 @@ import (
 type Lessons struct {
 	Startup time.Duration // how long the cluster needs to start
 	Slower  int           // how often to double the wait for a recovery
-	// Eased are the settings of a lighter load, such as "workload.keys=20". They replace those that
-	// the hunt chooses.
-	Eased   []string
+	Ease    int           // how often to halve the load, and to double the time-outs
+	Pace    Pace
 	Without []string // kinds of faults to leave out, unless no others are left
 	Moments []Moment // at which to strike, the most urgent first
 	Leader  Leadership
-	// TimeFailovers is true if this run may time failovers. No other run does so meanwhile.
-	TimeFailovers bool
-	Turns         Turns // must not be nil
+	Running map[string]int // how many runs of each opening go on
+	Turns   Turns          // must not be nil
 }
 
 // Leadership is what the runs of the recipe Failovers have shown.
@@ -32,6 +30,8 @@ type Leadership struct {
 	Leads bool `json:"leads,omitempty"`
 	// Failover is how long they stop; 0: until that node is back.
 	Failover time.Duration `json:"failover,omitempty"`
+	// AfterCut is how long they stop if that node is cut off or frozen; 0: unknown.
+	AfterCut time.Duration `json:"after_cut,omitempty"`
 	// Forwards is true if the clients of all nodes get their writes to the leader.
 	Forwards bool `json:"forwards,omitempty"`
 }

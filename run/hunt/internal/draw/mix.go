@@ -18,30 +18,11 @@ func (e *episode) mix() steps {
 	return e.episodes()
 }
 
-// overlap writes one sequence for links, and one for nodes beside it. Two faults of one class at
-// the same link or node could not prove themselves.
-func (e *episode) overlap() steps {
-	e.someWrittenOnce()
-	e.swarm()
-	drawn, allowed := e.drawn, e.allowed
-	sequence := func(classes ...nemesis.Class) steps {
-		suits := func(k nemesis.Kind) bool { return slices.Contains(classes, k.Form.Class) }
-		e.drawn, e.allowed = filter(drawn, suits), filter(allowed, suits)
-		return e.episodes()
-	}
-	links := sequence(nemesis.StrainsLinks, nemesis.CutsLinks)
-	e.beside = sequence(nemesis.StrainsNodes, nemesis.StopsNodes)
-	if e.beside == nil {
-		return nil
-	}
-	return links
-}
-
 // someWrittenOnce lets most runs write some keys only once.
 func (w *writer) someWrittenOnce() {
 	if w.chance(50) {
 		w.writeOnce(30)
-	} else if w.base.Workload.Rate >= 100 {
+	} else if float64(w.base.Workload.Rate) >= w.lessons.usualRate() {
 		w.writeOnce(10)
 	}
 }
@@ -125,6 +106,11 @@ func (w *writer) episode(r *Recipe, random *rand.Rand) (steps, error) {
 	w.random = random
 	e, named := w.newEpisode(w.selector()), w.named
 	one, err := w.follow(r, e)
+	if slow := w.beatOfCuts(); err == nil && slow > w.beat && silences(one) && w.chance(75) {
+		defer func(usual time.Duration) { w.beat = usual }(w.beat)
+		w.beat, w.named = slow, named
+		return w.episode(r, random)
+	}
 	if err == nil {
 		one = e.underOtherLoad(one)
 		_, err = w.accept(one)
@@ -136,12 +122,21 @@ func (w *writer) episode(r *Recipe, random *rand.Rand) (steps, error) {
 	return one, nil
 }
 
+// silences reports whether steps make a node silent. Unlike a kill, that closes no connection.
+func silences(list steps) (found bool) {
+	each(list, func(s *step) {
+		kind := kindOf(*s)
+		found = found || kind.Form.Class == nemesis.CutsLinks || deposes(kind) && !crashes(kind)
+	})
+	return found
+}
+
 func (e *episode) underOtherLoad(inner steps) steps {
 	if e.needsClients(inner) || !e.can("load") || !e.chance(16) {
 		return inner
 	}
 	if now := float64(e.base.Workload.Rate); 0 < now && now <= 300 && e.canRaiseLoad() && e.chance(50) {
-		return e.atRate(4*now, inner)
+		return e.atRate(e.lessons.burst(4*now), inner)
 	}
 	return e.atRate(0, wait(e.beats(unnoticed)), inner)
 }

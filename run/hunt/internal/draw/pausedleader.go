@@ -16,12 +16,12 @@ func (e *episode) pausedLeader() (all steps) {
 	if !e.can("pause") || !e.readsEverywhere() {
 		return nil
 	}
-	victims := e.base.Nodes() // one of them is the leader
+	victims := e.members() // one of them is the leader
 	if e.aims() {
 		victims = slices.Repeat([]string{string(nemesis.Leader)}, 4)
 	}
 	e.propose("workload.keys", 1)
-	e.propose("workload.timeout", "500ms") // clients may hang at a node that forwards to the frozen one
+	e.propose("workload.timeout", e.lessons.shortTimeout()) // clients may hang at a node that forwards
 	for _, victim := range victims {
 		pause := e.strike("pause: %s", victim)
 		read := readAll(nodesOf(pause), 3*time.Second)

@@ -89,6 +89,7 @@ func (w *writer) speed(sign float64) float64 { return (100 + sign*math.Floor(100
 
 var (
 	failureOf = lazy.Regexp(`\$failure: *(\[[^\]\n]*\]|[^,}#\r\n]*[^,}#\s])`)
+	rest      = lazy.Regexp(`\brest\b`) // no nodes are left for it after all
 	word      = lazy.Regexp(`\$([a-z]+)(?:\( *(\d{1,4}(?:\.\d*)?|\.\d+) *\))?`)
 )
 

@@ -35,7 +35,7 @@ type Scope string
 
 // The scopes of recipes.
 const (
-	// Opening is a whole run that measures the system. It comes before all others.
+	// Opening is a few short runs that measure the system, or try something cheap. They come first.
 	Opening Scope = "opening"
 	// Quick is a whole run that leaves a cluster which the next run can use.
 	Quick Scope = "run"
@@ -46,8 +46,11 @@ const (
 	Episode Scope = "episode"
 )
 
-// Failovers is the recipe from whose runs Leadership learns.
-const Failovers = "failovers"
+// The openings that measure the system.
+const (
+	Failovers = "failovers"  // for Leadership
+	FullSpeed = "full-speed" // for Pace
+)
 
 // mixed is the recipe that makes a run of episodes.
 const mixed = "episodes"
@@ -57,9 +60,15 @@ const mixed = "episodes"
 func inGo() []*Recipe {
 	replicated, elections := []string{"three-nodes"}, []string{"elections"}
 	return []*Recipe{
-		{Name: Failovers, Scope: Opening, Weight: 1, Needs: replicated, write: (*episode).failovers,
-			About: "The leader fails three times, if the hunt does not know how long a failover takes. " +
+		{Name: Failovers, Scope: Opening, Weight: 3, Needs: replicated, write: (*episode).failovers,
+			About: "The leader is killed in one run, and cut off in another. " +
 				"Later runs take their times from the gaps in the writes."},
+		{Name: FullSpeed, Scope: Opening, Weight: 2, write: (*episode).fullSpeed,
+			About: "Each workload runs once as fast as answers come, on two keys and without a failure. It shows " +
+				"lost updates under contention, and which load later runs can have."},
+		{Name: "plain-faults", Scope: Opening, Weight: 1, write: (*episode).plainFaults,
+			About: "Each kind of fault has one run, in which it strikes the leader and then all nodes. " +
+				"It shows files that are rewritten without fsync, and other bugs that need only one fault."},
 
 		{Name: mixed, Scope: Quick, Weight: 45, write: (*episode).mix,
 			About: "Up to eight episodes in a row, or the same one again and again. Some meet idle or busy " +
@@ -178,7 +187,7 @@ func selected(all []*Recipe, only, without []string) ([]*Recipe, error) {
 	named := func(r *Recipe) bool { return len(only) == 0 || slices.Contains(only, r.Name) }
 	namesEpisode := slices.ContainsFunc(all, func(r *Recipe) bool { return r.Scope == Episode && named(r) })
 	return slices.DeleteFunc(all, func(r *Recipe) bool {
-		implied := r.Scope == Opening || r.Name == mixed && namesEpisode || r.Scope == Episode && !namesEpisode
+		implied := r.Name == Failovers || r.Name == mixed && namesEpisode || r.Scope == Episode && !namesEpisode
 		return slices.Contains(without, r.Name) || !named(r) && !implied
 	}), nil
 }

@@ -47,8 +47,8 @@ func (e *episode) recoveries() (all steps) {
 	e.allowAll()
 	e.beat = cmp.Or(e.election, min(e.beat, time.Second)) // no time-out matters here
 	e.registers()
-	e.propose("workload.rate", "150/s")
-	e.propose("workload.clients", 60) // fewer cannot raise the load
+	e.propose("workload.rate", perSecond(e.lessons.usualRate()))
+	e.propose("workload.clients", e.mostClients()) // fewer cannot raise the load
 	e.writeOnce(15)
 	// The same node each time, because what a recovery has left shows only at the next start.
 	layout := e.base.Layout()

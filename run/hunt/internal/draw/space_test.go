@@ -120,9 +120,9 @@ func TestSurvey_CorruptOnRequest(t *testing.T) {
 // A hunt leaves out what it has learned to avoid, and keeps to the load that the system takes.
 func TestDraw_Lessons(t *testing.T) {
 	s := surveyed(t, store)
-	l := Lessons{Eased: []string{"workload.rate=40/s"}, Without: []string{"kill"}}
+	l := Lessons{Ease: 1, Pace: Pace{Capacity: 1600}, Without: []string{"kill"}}
 	for n, one := range firstRuns(t, s, l, 2*GroupSize) {
-		if slices.Contains(faults(one.Scenario), "kill") || one.Workload.Rate != 40 {
+		if slices.Contains(faults(one.Scenario), "kill") || one.Workload.Rate > 40 && one.Recipe.Scope != Theme {
 			t.Errorf("run %d has %v at %v", n, faults(one.Scenario), one.Workload.Rate)
 		}
 	}
@@ -214,7 +214,7 @@ func TestDrawMix_KeepsWrites(t *testing.T) {
 		t.Fatal(err)
 	}
 	for seed := range uint64(30) {
-		if mix := drawMix(rand.New(rand.NewPCG(seed, 0)), s); strings.Contains(mix, "write: 0") {
+		if mix := drawMix(rand.New(rand.NewPCG(seed, 0)), &draft{base: s}); strings.Contains(mix, "write: 0") {
 			t.Fatal(mix)
 		}
 	}

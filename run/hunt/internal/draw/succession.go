@@ -21,7 +21,7 @@ func (e *episode) succession() steps {
 		}
 		fault := e.fault(isolating(kind), nemesis.Leader)
 		if more == 0 {
-			return e.second(fault, last)
+			return e.secondLeader(fault, last)
 		}
 		inner = join(inner, e.untilReplaced())
 		if e.chance(75) {

@@ -103,9 +103,6 @@ func TestDraw_Timeouts(t *testing.T) {
 			span = max(span, step.For)
 		}
 	})
-	if at := one.Nemesis[0].At; at != 8*time.Second {
-		t.Errorf("the faults begin at %v, want one election time-out", at)
-	}
 	if span <= 50*time.Second || one.Workload.Timeout <= span {
 		t.Errorf("the outage lasts %v, and clients wait %v", span, one.Workload.Timeout)
 	}

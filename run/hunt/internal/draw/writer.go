@@ -153,7 +153,8 @@ func (w *writer) untilRecovered() steps {
 	if !w.writesEverywhere() {
 		return nil
 	}
-	within := (max(4*time.Second, 8*w.beat, 2*w.lessons.Startup) << w.lessons.Slower).Round(time.Second)
+	l := w.lessons
+	within := (max(4*time.Second, 8*w.beat, l.Leader.AfterCut, 2*l.Startup) << l.Slower).Round(time.Second)
 	if w.base.Workload.LargestValue > 0 {
 		within = max(within, w.patience())
 	}
@@ -165,7 +166,8 @@ func (w *writer) untilReplaced() steps { return until(nemesis.UntilLeaderChanged
 // patience is how long a step waits for the system. It outlasts the longest outage that is allowed.
 func (w *writer) patience() time.Duration {
 	outage := w.base.LivenessLimits().Outage * 5 / 4
-	return max(30*time.Second, 10*w.beat, 2*w.lessons.Startup, w.base.Timeouts.Slowest, outage).Round(time.Second)
+	return max(30*time.Second, 10*w.beat, 2*w.lessons.Startup, 2*w.lessons.Leader.AfterCut, w.base.Timeouts.Slowest,
+		outage).Round(time.Second)
 }
 
 // leastDrift is the smallest error of a clock that is worth an episode.

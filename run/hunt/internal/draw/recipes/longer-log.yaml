@@ -1,5 +1,5 @@
 # A leader that is cut off takes more writes than its successor, and returns when that one fails. It
-# shows votes by the length of a log, and not by its last term.
+# shows votes that go by the length of a log alone, and votes that block an election.
 weight: 7
 needs: [elections, short-timeouts] # else all clients would wait at the first leader
 steps:
@@ -11,4 +11,5 @@ steps:
         meanwhile:
           - {until: leader changed, within: $patience}
           - {until: written, within: $patience}
-          - {partition: [leader, rest], meanwhile: [{end: first}, {wait: $beats(5)}]}
+          - partition: [leader, rest]
+            meanwhile: [{end: first}, {until: written, within: $patience}, {wait: $beats(1)}]

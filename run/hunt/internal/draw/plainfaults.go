@@ -1,0 +1,87 @@
+package draw
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"schism/nemesis"
+)
+
+// plainFaults strikes with the next kind of fault at the leader, and then at all nodes. A run has
+// only one kind, so a bug that is easy to find hides no other.
+func (e *episode) plainFaults() steps {
+	e.forTheme()
+	e.allowAll()
+	kinds := filter(e.allowed, func(k nemesis.Kind) bool {
+		return k.Form.Class != nemesis.Changes && k.Name != "load" && (e.drift >= leastDrift || !drifts(k))
+	})
+	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
+	i := slices.IndexFunc(kinds, func(k nemesis.Kind) bool { return e.opens(k.Name) })
+	if i < 0 {
+		return e.lacks("each fault has had its turn")
+	}
+	if !e.lessons.Leader.Known && len(e.base.Nodes()) >= FewestNodes {
+		e.guess()
+	}
+	e.writeOnce(30)
+	return join(e.firstAccepted(func() steps { return e.atOneNode(kinds[i]) }),
+		e.firstAccepted(func() steps { return e.atAllNodes(kinds[i]) }))
+}
+
+// urgency puts crashes first. They need no knowledge of the time-outs, which the first runs have
+// yet to measure.
+func urgency(k nemesis.Kind) int {
+	if crashes(k) {
+		return 100 + k.Form.Weight
+	}
+	return k.Form.Weight
+}
+
+func crashes(k nemesis.Kind) bool {
+	return k.Form.Class == nemesis.StopsNodes && !k.Traits.MayExit && slices.Contains(k.Effects(), "kill")
+}
+
+// firstAccepted draws steps until the run can have them. The system recovers after them.
+func (e *episode) firstAccepted(write func() steps) steps {
+	for range mostDraws {
+		if one := write(); one != nil {
+			if _, err := e.accept(one); err == nil {
+				return join(one, e.recovery(1))
+			}
+		}
+	}
+	return nil
+}
+
+// atOneNode strikes the leader, if the run can aim at it. A failure stays until the others write.
+func (e *episode) atOneNode(k nemesis.Kind) steps {
+	victim := e.leaderOr(nemesis.One, 100)
+	if deposes(k) {
+		return during(e.fault(isolating(k.Name), victim), e.takeover())
+	}
+	return e.plain(e.fault(formOf(k), victim))
+}
+
+// atAllNodes strikes all nodes or all links. A crash comes twice: the second one meets the files
+// that a start has just written.
+func (e *episode) atAllNodes(k nemesis.Kind) steps {
+	if crashes(k) {
+		crash := func() steps { return lasting(e.fault(formOf(k), nemesis.All), crashTime) }
+		return join(crash(), e.recovery(unnoticed), crash())
+	}
+	everywhere := k
+	everywhere.Form.Text = strings.NewReplacer("rest", "all", "random(1)", "all").Replace(k.Form.Text)
+	all := e.plain(e.fault(formOf(everywhere), nemesis.All))
+	if _, err := e.accept(all); err != nil { // a partition has sides
+		return e.plain(e.fault(formOf(k), nemesis.One))
+	}
+	return all
+}
+
+func (e *episode) plain(fault step) steps {
+	if kindOf(fault).Form.Class == nemesis.Maintains {
+		return during(fault)
+	}
+	return lasting(fault, min(e.beats(failover), enoughTime))
+}

@@ -1,0 +1,11 @@
+// Package hooks has the options of a run that only the hunt sets.
+package hooks
+
+import "time"
+
+// Hunt changes how a run ends. The zero value changes nothing.
+type Hunt struct {
+	// Hurry limits the last reads of a run that has nothing more to prove: it has ended at its
+	// anomaly, or no write has ever succeeded.
+	Hurry time.Duration
+}
