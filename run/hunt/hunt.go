@@ -140,9 +140,13 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 		h.sayProgress(ctx)
 		return nil
 	})
-	if h.o.UseIdle && h.room != nil {
+	if h.room != nil {
+		least, most := h.o.Jobs, h.o.Jobs
+		if h.o.UseIdle {
+			least, most = max(1, least/2), 6*most
+		}
 		workers.Go(func() error {
-			h.jobs.fill(ctx, h.o.Jobs, h.room, h.overloaded)
+			h.jobs.fill(ctx, least, most, h.room, h.overloaded)
 			return nil
 		})
 	}

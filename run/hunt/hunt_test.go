@@ -32,6 +32,7 @@ import (
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(1000) // each run has large buffers, but the heap is small
 	memory.Register()
+	room = func() func() float64 { return nil }
 	m.Run()
 }
 

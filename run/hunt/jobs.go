@@ -17,7 +17,8 @@ type jobs struct {
 	examining bool // half of the jobs are kept for repetitions
 	pressed   bool // three quarters are
 	taken     [2]int
-	spare     int // how many more runs may rest
+	spare     int  // how many more runs may rest
+	busy      bool // the machine has no room for a run in the place of one that rests
 	changed   chan struct{}
 }
 
@@ -70,16 +71,19 @@ func (j *jobs) giveBack(u use) { j.change(func() { j.taken[u]-- }) }
 // for a stuck system needs no processor, and a few of them would stop the search.
 func (j *jobs) rest(u use) (done func()) {
 	const soon = 5 * time.Second
+	waiting, stop := context.WithCancel(context.Background())
 	over, lent := false, 0
-	timer := time.AfterFunc(soon, func() {
-		j.change(func() {
-			if !over && j.spare > 0 {
-				lent, j.spare, j.taken[u] = 1, j.spare-1, j.taken[u]-1
-			}
-		})
-	})
+	go func() {
+		for waits := true; waits && wait.For(waiting, soon); {
+			j.change(func() {
+				if !over && !j.busy && j.spare > 0 {
+					waits, lent, j.spare, j.taken[u] = false, 1, j.spare-1, j.taken[u]-1
+				}
+			})
+		}
+	}()
 	return func() {
-		timer.Stop()
+		stop()
 		j.change(func() { over, j.spare, j.taken[u] = true, j.spare+lent, j.taken[u]+lent })
 	}
 }
@@ -99,25 +103,26 @@ func (j *jobs) change(do func()) {
 	j.changed = make(chan struct{})
 }
 
-// fill lets the number of jobs follow the machine, until ctx ends. A run of a slow or a stuck
-// system mostly waits, and nothing says beforehand how many of them fit. So a further run begins
-// while the machine has room, and a run that ends has no successor while it has none. overloaded is
-// called if even the fewest jobs are too many.
-func (j *jobs) fill(ctx context.Context, usual int, room func() float64, overloaded func()) {
+// fill lets the number of jobs follow the machine within limits, until ctx ends. A run of a slow or
+// a stuck system mostly waits, and nothing says beforehand how many of them fit. So a further run
+// begins while the machine has room, and a run that ends has no successor while it has none.
+// overloaded is called if even the fewest jobs are too many.
+func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, overloaded func()) {
 	const leastIdle, enoughIdle = 0.1, 0.22 // with less idle time, clients miss short anomalies
-	const mostTimes, longOverload = 6, 20   // seconds
-	least, idle, busy := max(1, usual/2), 0.0, 0
+	const longOverload = 20                 // seconds
+	idle, busy := 0.0, 0
 	for wait.For(ctx, time.Second) {
 		now := room()
 		idle = (idle + now) / 2 // the start of a cluster takes all processors for a moment
 		j.change(func() {
 			taken := j.taken[searching] + j.taken[repeating]
-			if busy++; idle >= leastIdle || taken > least {
+			j.busy = idle < leastIdle
+			if busy++; !j.busy || taken > least {
 				busy = 0
 			}
 			switch {
 			case min(idle, now) >= enoughIdle:
-				j.size = min(max(j.size, taken+max(1, int(idle*float64(usual)))), mostTimes*usual)
+				j.size = min(max(j.size, taken+max(1, int(2*idle*float64(least)))), most)
 			case max(idle, now) < leastIdle:
 				j.size = max(min(j.size, taken-1), least)
 			}
@@ -131,7 +136,8 @@ func (j *jobs) fill(ctx context.Context, usual int, room func() float64, overloa
 
 // room returns a function that says which share of the processors was idle since its last call.
 // That is 0 if half of the memory is in use. The function is nil if the machine does not say.
-func room() func() float64 {
+// Tests in virtual time replace room.
+var room = func() func() float64 {
 	if !machine.Sees() {
 		return nil
 	}

@@ -70,7 +70,12 @@ func TestJobs_Rest(t *testing.T) {
 		if time.Sleep(time.Minute); j.take(searching) {
 			t.Fatal("a run that did not wait has lent its job")
 		}
+		j.change(func() { j.busy = true })
 		done := j.rest(searching)
+		if time.Sleep(time.Minute); j.take(searching) {
+			t.Fatal("a run has lent its job on a busy machine")
+		}
+		j.change(func() { j.busy = false })
 		if time.Sleep(time.Minute); !j.take(searching) {
 			t.Fatal("a run that waits keeps its job")
 		}
