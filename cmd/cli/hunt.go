@@ -19,7 +19,6 @@ import (
 	"schism/internal/lazy"
 	"schism/run"
 	"schism/run/hunt"
-	"schism/scenario"
 )
 
 type huntFlags struct {
@@ -90,7 +89,7 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	s, err := scenario.ParseVariant(state.File, []byte(state.Text), state.Variant, state.Set...)
+	s, err := state.Scenario()
 	if err != nil {
 		return err
 	}

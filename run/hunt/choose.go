@@ -10,12 +10,18 @@ import (
 	"strings"
 
 	"schism/run/hunt/internal/draw"
+	"schism/scenario"
 )
 
 // Base is the scenario from which a hunt starts.
 //
 // Deprecated: No function takes it. State has the same fields.
 type Base draw.Base
+
+// Scenario reads the scenario of a hunt, without its faults and what it expects of them.
+func (s *State) Scenario() (*scenario.Scenario, error) {
+	return draw.Base{Path: s.File, Text: []byte(s.Text), Variant: s.Variant, Set: s.Set}.Plain()
+}
 
 // choose returns the nth run, or one without a scenario if that run is left out. A recipe may need
 // five nodes, disks that can fail, or a leader that the hunt has yet to find. So it is an error

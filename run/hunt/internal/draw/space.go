@@ -54,6 +54,11 @@ type Space struct {
 var fresh = []string{"nemesis=[]", "require={}", "expect={verdict: valid}", "workload.duration=24h",
 	"workload.stop=after-faults"}
 
+// Plain reads the scenario without what a hunt ignores, and so without the mistakes in that.
+func (b Base) Plain() (*scenario.Scenario, error) {
+	return scenario.ParseVariant(b.Path, b.Text, b.Variant, slices.Concat(b.Set, fresh)...)
+}
+
 // Survey finds out what can vary, by asking scenario.Parse about each setting and each fault. It
 // reports the mistakes in the user's recipes.
 func Survey(b Base) (*Space, error) {
@@ -74,7 +79,7 @@ func Survey(b Base) (*Space, error) {
 }
 
 func (s *Space) surveySettings() error {
-	plain, err := scenario.ParseVariant(s.Path, s.Text, s.Variant, slices.Concat(s.Set, fresh)...)
+	plain, err := s.Plain()
 	if err != nil {
 		return err
 	}
