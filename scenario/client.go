@@ -92,7 +92,7 @@ func (c *ClientSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 			c.written = f.Value
 		case "port":
 			d.Value(f.Value, &c.Port)
-		case "dir", "env", "image", "spares", "operations":
+		case "dir", "env", "image", "spares", "operations", "workloads":
 			d.Fail(f.Key, "exec: python3 client.py", "%s is for a client program, and there is none", f.Key.Value)
 		default:
 			d.Unknown(f.Key, "field", []string{"driver", "options", "exec", "image", "dir", "env", "port", "read", "write"})
@@ -111,6 +111,14 @@ func (c *ClientSpec) decodeProgram(n *yaml.Node, fields []strictyaml.Field, d *s
 	program := new(exec.Driver)
 	d.Value(n, program)
 	c.Options = program
+}
+
+// workloads returns those to which a client program limits itself, or nil.
+func (c *ClientSpec) workloads() []string {
+	if program, ok := c.Options.(*exec.Driver); ok {
+		return program.Workloads
+	}
+	return nil
 }
 
 // namedPort returns the field with the port of a client that is no driver: a program, or requests.
@@ -248,6 +256,11 @@ func checkClient(s *Scenario, d *strictyaml.Document) {
 	driver := cmp.Or(s.Client.Driver, "exec") // a client program
 	if _, requests := s.Client.Options.(*inline.Driver); requests {
 		driver = "that the scenario describes"
+	}
+	if only := s.Client.workloads(); len(only) > 0 && !slices.Contains(only, kind.Name) {
+		d.Errorf("client.workloads has "+strings.Join(only, ", "), []any{&s.Workload.Name, &s.Workload},
+			"the client program does not support the workload %s", kind.Name)
+		return
 	}
 	all := s.Client.Options.Operations()
 	can, ok := all[kind.Model]

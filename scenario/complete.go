@@ -100,9 +100,13 @@ func (s *Scenario) completeClient(d *strictyaml.Document) {
 	}
 }
 
-// completeWorkload chooses the number of clients, the mix and the checks, unless the file has them.
+// completeWorkload chooses the name, the number of clients, the mix and the checks, unless the file
+// has them.
 func (s *Scenario) completeWorkload(d *strictyaml.Document) {
 	w := &s.Workload
+	if only := s.Client.workloads(); len(only) > 0 && !d.Has(&w.Name) && !slices.Contains(only, w.Name) {
+		w.Name = only[0]
+	}
 	if !d.Has(&w.Clients) {
 		w.Clients = clientsPerNode * max(1, len(s.serving()))
 	}

@@ -36,6 +36,9 @@ type Driver struct {
 	Spares *int `yaml:"spares,omitempty"`
 	// Supports lists the operations that the program has, such as read and write. nil: all.
 	Supports []string `yaml:"operations,omitempty,flow"`
+	// Workloads names those that the program supports, if Supports cannot say so: all transactions
+	// are the operation txn. nil: all for which it has the operations.
+	Workloads []string `yaml:"workloads,omitempty,flow"`
 }
 
 // mostSpares limits Driver.Spares.
