@@ -17,6 +17,7 @@ const (
 	Damaged    Effect = "damaged"     // its files were changed, and stay so after the fault
 	ClockWrong Effect = "clock-wrong" // its clock showed a wrong time or had a wrong rate
 	Commanded  Effect = "commanded"   // a command of the scenario ran on it
+	Maintained Effect = "maintained"  // it was asked for maintenance, which it must survive
 	Joined     Effect = "joined"      // it was to be added with an empty disk; History.Members has the outcome
 	Left       Effect = "left"        // it was to be removed
 )

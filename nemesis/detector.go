@@ -31,7 +31,12 @@ func (n *Nemesis) newDetector(ctx context.Context, m *Moment, node string) (dete
 	if m.call() != "" {
 		return n.setTrap(ctx, m, node)
 	}
-	logs, ok := n.Env.Cluster.(cluster.Logs)
+	return n.Env.followLog(node, m.Log)
+}
+
+// followLog watches for the next line that matches a valid pattern.
+func (e *Env) followLog(node, pattern string) (detector, error) {
+	logs, ok := e.Cluster.(cluster.Logs)
 	if !ok {
 		return nil, errors.New("this runtime does not show the logs of its nodes")
 	}
@@ -39,7 +44,7 @@ func (n *Nemesis) newDetector(ctx context.Context, m *Moment, node string) (dete
 	if err != nil {
 		return nil, err
 	}
-	return &lineDetector{tail, node, regexp.MustCompile(m.Log)}, nil // check has compiled it
+	return &lineDetector{tail, node, regexp.MustCompile(pattern)}, nil
 }
 
 type lineDetector struct {

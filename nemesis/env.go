@@ -74,6 +74,8 @@ type Env struct {
 	// Recorder.
 	Roster  *Roster
 	Members Membership
+	// Offers are the transfer and the maintenance that the system has without a control port.
+	Offers Offers
 	// Ready waits until a node passes its readiness check; nil: there is none.
 	Ready func(ctx context.Context, node string) error
 	// Runs returns what a node runs after an upgrade. Its log begins at an offset. It may be nil.
@@ -82,6 +84,7 @@ type Env struct {
 	ledgers
 	rostering sync.Once  // makes the Roster, if there is none
 	standing  sync.Mutex // keeps the events about members in the order of the changes
+	worked    sync.Map   // the offers that have succeeded
 }
 
 // start starts a node in the state that the active faults demand. The node still holds its election

@@ -266,10 +266,6 @@ func (m *mover) ask(ctx context.Context, do func(context.Context, cluster.Node) 
 	return err == nil
 }
 
-func (m *mover) at(node string) cluster.Node {
-	return cluster.Node{Name: node, Cluster: m.Roster.Cluster(m.Cluster)}
-}
-
 // listed reports whether most of the other members list the node as a voter, or do not list it.
 // Any two such majorities share a member, so an old list alone proves nothing.
 func (m *mover) listed(ctx context.Context, in bool) (proved bool, seen string) {

@@ -242,7 +242,7 @@ func (l *life) aim(ctx context.Context) error {
 
 func (n *Nemesis) picker(step *Step, random *rand.Rand) *Picker {
 	p := NewPicker(n.Env.Cluster.Nodes(), n.Leaders, random)
-	p.steps = &n.Env.chosen
+	p.steps, p.offers = &n.Env.chosen, n.Env.Offers
 	p.within(n.Env.Layout, step)
 	p.prefer(n.Env.roster(), step)
 	return p

@@ -198,6 +198,7 @@ type Picker struct {
 	// outsiders are names that stand for themselves, although they are no nodes.
 	outsiders []string
 	leaders   Leadership
+	offers    Offers
 	random    *rand.Rand
 	leader    string // looked up only once for each fault, like former and region
 	former    string

@@ -20,16 +20,20 @@ func decodeTransfer(n *yaml.Node, d *strictyaml.Document) Fault {
 	return &Transfer{OfOne{ofNodes("transfer", n, d)}}
 }
 
-// FromWithin marks a fault that needs Control.
+// FromWithin marks a fault that needs Control, unless the system has Offers.Transfer.
 func (t *Transfer) FromWithin() {}
 
 // Aim chooses the node.
 func (t *Transfer) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	next, err := pick.nextLeader(ctx, t.Nodes)
+	if pick.offers.Transfer != nil {
+		return &offeredTransfer{node: next.node, targets: next.targets, leaders: next.leaders,
+			stepsDown: pick.offers.StepsDown, anyNode: t.Nodes[0] == One || t.Nodes[0] == OneFollower}, err
+	}
 	return &handOver{newLeader: next}, err
 }
 
-// handOver is the strike of Transfer.
+// handOver is the strike of Transfer with Control.
 type handOver struct {
 	newLeader
 	from     string // the last leader that took the order

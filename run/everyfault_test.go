@@ -46,6 +46,9 @@ func TestEveryFault(t *testing.T) {
 					if k.Form.Class == nemesis.Changes {
 						continue // these stay; TestRun_Members has them, with and without an effect
 					}
+					if k.Name == "maintain" {
+						continue // the bundled store offers none; see TestRun_Offers
+					}
 					found := slices.ContainsFunc(h.Faults, func(f history.FaultLife) bool {
 						return f.F == k.Name && f.Bit != nil && *f.Bit == strikes
 					})

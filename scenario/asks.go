@@ -115,7 +115,8 @@ func (s *Scenario) FirstProcess() history.Process {
 func checkControl(s *Scenario, d *strictyaml.Document) {
 	system, can := s.Cluster.Options.(systems.Controllable)
 	s.Nemesis.Each(func(step *nemesis.Step) {
-		if !step.FromWithin() {
+		_, transfers := step.Fault.(*nemesis.Transfer)
+		if !step.FromWithin() || transfers && !can && !step.Until.FromWithin() { // see checkOffers
 			return
 		}
 		at := []any{&step.Until, step}

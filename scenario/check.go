@@ -22,7 +22,7 @@ func checks(s *Scenario) []func(*Scenario, *strictyaml.Document) {
 			checkPods, checkPort, checkSystem, checkRuntime, checkDriver, checkWorkload, checkWatchers,
 			checkSchedule, checkAbilities, checkPlaces, checkAsks, checkClient, checkTraces, checkProgram,
 			checkControl, checkIsolation, checkNames, checkLimits, checkStaleness, checkRequire,
-			checkLayout, checkMembers, checkUpgrades)
+			checkLayout, checkMembers, checkOffers, checkUpgrades)
 	}
 	return append(all, checkVariables)
 }

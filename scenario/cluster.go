@@ -77,9 +77,9 @@ func (c *ClusterSpec) portNames() (names []string) {
 var (
 	composeFields = []string{"runtime", "compose", "nodes", "clients-at", "data-at", "allow", "empty", "leader",
 		"state", "settled", "setup", "spares", "members", "upgrades", "image", "command", "env", "guess-leader",
-		"name", "version"}
+		"name", "version", "transfer", "maintenance"}
 	podsFields = []string{"runtime", "kubernetes", "clients-at", "data-at", "leader", "state", "settled", "setup",
-		"guess-leader", "name", "version"}
+		"guess-leader", "name", "version", "transfer", "maintenance"}
 )
 
 // DecodeYAML reads the cluster. A system that schism knows has its settings under options. A

@@ -61,7 +61,7 @@ func (s *Scenario) findTools(c *ClusterSpec, d *strictyaml.Document) {
 			scheduled = append(scheduled, run.Command)
 		}
 	})
-	for _, a := range c.questions.Members.Actions() {
+	for _, a := range c.questions.Actions() {
 		scheduled = append(scheduled, a.Command)
 	}
 	system.FindTools(d, scheduled...)

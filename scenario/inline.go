@@ -7,6 +7,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"schism/clients/inline"
+	"schism/cluster/templates"
 	"schism/configs/strictyaml"
 	"schism/systems"
 	"schism/systems/commands"
@@ -46,6 +47,9 @@ func checkRequests(s *Scenario, d *strictyaml.Document) {
 // questionFields are the fields of a cluster that have a command or a request.
 var questionFields = []string{"leader", "state", "settled"}
 
+// actionFields are those that only inline.Questions has.
+var actionFields = []string{"members", "transfer", "maintenance"}
+
 // decodeDescribed reads the settings of a system that the scenario describes, and returns the
 // system with its abilities.
 func (c *ClusterSpec) decodeDescribed(n *yaml.Node, system commands.Described, d *strictyaml.Document) systems.System {
@@ -54,7 +58,7 @@ func (c *ClusterSpec) decodeDescribed(n *yaml.Node, system commands.Described, d
 	for pair := range slices.Chunk(all, 2) {
 		to := n
 		key, fields := pair[0].Value, pair[1].Kind == yaml.MappingNode
-		if fields && slices.Contains(questionFields, key) || key == "members" {
+		if fields && slices.Contains(questionFields, key) || slices.Contains(actionFields, key) {
 			to = &requests
 		}
 		to.Content = append(to.Content, pair...)
@@ -67,13 +71,20 @@ func (c *ClusterSpec) decodeDescribed(n *yaml.Node, system commands.Described, d
 // questions lets the fields of a cluster that have a command have a request instead.
 func (g *schemer) questions(properties schema) {
 	for name, request := range g.structure(reflect.TypeFor[inline.Questions]())["properties"].(schema) {
-		if name == "members" {
+		if slices.Contains(actionFields, name) {
 			properties[name] = request
 			continue
 		}
 		request.(schema)["properties"].(schema)["port"] = nameOrNumber()
 		properties[name] = schema{"anyOf": []any{properties[name], request}}
 	}
+}
+
+// commandOr is a command, or the fields of a request.
+func (g *schemer) commandOr(t reflect.Type) schema {
+	request := g.structure(t)
+	request["properties"].(schema)["port"] = nameOrNumber()
+	return schema{"anyOf": []schema{g.of(reflect.TypeFor[templates.Command]()), request}}
 }
 
 // requests is a client that the scenario describes.

@@ -63,7 +63,7 @@ func (s *Scenario) Plan() judge.Plan {
 		Expect:  s.Expect, Choice: s.Choice,
 		Pace: s.pace(), Timings: make(map[string]judge.Timing),
 	}
-	untimed := make(map[[2]int]bool) // a change of members or versions takes as long as the system needs
+	untimed := make(map[[2]int]bool) // changes and maintenance take as long as the system needs
 	for _, f := range s.Nemesis.Plan(s.Seed, s.Workload.Duration) {
 		if step := f.What; step.Fault != nil {
 			round := [2]int{f.Entry, f.Round}
@@ -71,7 +71,7 @@ func (s *Scenario) Plan() judge.Plan {
 				f.At = s.Workload.Duration
 			}
 			switch step.Fault.(type) {
-			case *nemesis.Change, *nemesis.Upgrade:
+			case *nemesis.Change, *nemesis.Upgrade, *nemesis.Maintain:
 				untimed[round] = true
 			}
 			p.Faults = append(p.Faults, judge.Ordered{Kind: step.Fault.Kind(), Step: f.Place()})

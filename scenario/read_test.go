@@ -58,7 +58,8 @@ client: {driver: etcd, port: 1, options: {reads: x}}
 workload: {keys: 0, watchers: true, clients: 5, reads-at: [n9], aborts: 10%}
 nemesis:
   - {at: 1s, for: 1s, kill: n9}
-  - {at: 1s, transfer: n2}
+  - {at: 1s, elect: n2}
+  - {at: 1s, maintain: {task: x}}
   - {at: 1s, remove: n1}
   - {at: 1s, upgrade: {to: new}}
   - {at: 1s, ask: {f: append, key: x, at: region-leader}}

@@ -143,9 +143,9 @@ func (g *schemer) own(t reflect.Type) (schema, bool) {
 	case reflect.TypeFor[templates.Command]():
 		return oneOrMore(schema{"type": "string"}), true
 	case reflect.TypeFor[inline.Action]():
-		request := g.structure(reflect.TypeFor[inline.Question]())
-		request["properties"].(schema)["port"] = nameOrNumber()
-		return schema{"anyOf": []schema{g.of(reflect.TypeFor[templates.Command]()), request}}, true
+		return g.commandOr(reflect.TypeFor[inline.Question]()), true
+	case reflect.TypeFor[inline.Offer]():
+		return g.commandOr(t), true
 	case reflect.TypeFor[inline.Conditions]():
 		return oneOrMore(schema{"type": []string{"string", "integer", "boolean", "null"}}), true
 	case reflect.TypeFor[clients.TLS]():

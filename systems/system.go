@@ -85,6 +85,13 @@ type Changeable interface {
 	Membership() nemesis.Membership
 }
 
+// Offering is an optional ability of a System: an operator can move its leader, or order
+// maintenance. A transfer also needs Leader.
+type Offering interface {
+	System
+	Offers() nemesis.Offers
+}
+
 // Controllable is an optional ability of a System: nodes that can be worked from within.
 type Controllable interface {
 	System

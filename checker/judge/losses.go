@@ -27,6 +27,7 @@ var nodeEffects = []struct {
 	{history.DiskSlow, "had a slow disk", "had slow disks", false},
 	{history.ClockWrong, "had a wrong clock", "had wrong clocks", false},
 	{history.Commanded, "ran a command", "ran a command", false},
+	{history.Maintained, "was asked for maintenance", "were asked for maintenance", false},
 }
 
 // ShowStruck describes what a fault did to its nodes: "n1 and n2 lost power". It is empty for

@@ -196,10 +196,15 @@ func (c timeline) faultSteps(s story, f history.FaultLife) []step {
 		all = append(all, step{at: f.End, text: []fragment{{"schism restarts ", ""}, {list(names(down)), "strong"},
 			{".", ""}}, rank: ends})
 	}
-	if f.Healed >= 0 && s.window.contains(f.Healed) && len(f.Resolved().Effects[history.Commanded]) == 0 {
+	if f.Healed >= 0 && s.window.contains(f.Healed) && !isCommand(f.Resolved()) {
 		all = append(all, step{at: f.Healed, text: healed(f), rank: ends})
 	}
 	return all
+}
+
+// isCommand reports whether a fault is described best by its own text, and has no end to show.
+func isCommand(f history.Fault) bool {
+	return len(f.Effects.Any(history.Commanded, history.Maintained)) > 0
 }
 
 func (c timeline) struck(f history.FaultLife) []fragment {
@@ -214,7 +219,7 @@ func (c timeline) struck(f history.FaultLife) []fragment {
 		t = append(t, fragment{"The clients send at most " + plain(all.Load) + ".", ""})
 	case len(all.Effects[history.Crashed]) > 0 && all.What != "":
 		t = append(t, fragment{"It is set: " + ellipsis(plain(all.What), 80) + ".", ""})
-	case len(all.Effects) > 0 && len(all.Effects[history.Commanded]) == 0:
+	case len(all.Effects) > 0 && !isCommand(all):
 		text := judge.ShowStruck(all)
 		if moment, ok := strings.CutPrefix(all.What, strings.Join(all.Nodes, " ")+", "); ok {
 			text += ", " + ellipsis(moment, 120)

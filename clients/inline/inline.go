@@ -13,6 +13,8 @@ type (
 	Conditions = inline.Conditions
 	Driver     = inline.Driver
 	Members    = inline.Members
+	NotFound   = inline.NotFound
+	Offer      = inline.Offer
 	Question   = inline.Question
 	Questions  = inline.Questions
 )

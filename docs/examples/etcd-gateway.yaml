@@ -11,6 +11,19 @@ cluster:
     --listen-peer-urls http://{{.Addr "peer"}}
     --initial-advertise-peer-urls http://{{.Self.Addr "peer"}}
   leader: {http: POST /v3/maintenance/status, body: "{}", leads: .leader == .header.member_id}
+  transfer: # move-leader takes the ID of a member
+    lookup:
+      http: POST /v3/cluster/member/list
+      body: "{}"
+      value: '/"ID":\s*"(\d+)",\s*"name":\s*"{{.Member.Name}}"/'
+    http: POST /v3/maintenance/transfer-leadership
+    body: '{"targetID": "{{.Answer}}"}'
+  maintenance:
+    compact:
+      lookup: {http: POST /v3/maintenance/status, body: "{}", value: .header.revision}
+      http: POST /v3/kv/compaction
+      body: '{"revision": "{{.Answer}}", "physical": true}'
+    defragment: {http: POST /v3/maintenance/defragment, body: "{}"}
 client:
   read:
     http: POST /v3/kv/range
@@ -29,7 +42,8 @@ client:
       "success": [{"request_put": {"key": "{{base64 .Key}}", "value": "{{base64 .Value}}"}}]}
     ok: .succeeded == true
     mismatch: .succeeded == null
-workload: {rate: 100/s, duration: 15s}
+workload: {rate: 100/s, duration: 20s}
 nemesis:
   - {at: 2s, for: 4s, partition: [leader, rest]}
   - {at: 10s, for: 2s, kill: leader}
+  - {at: 15s, sequence: [{transfer: one-follower}, {maintain: {at: all}}]}

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -23,7 +24,7 @@ func (a *able) Membership() nemesis.Membership {
 type members struct{ of *inline.Members }
 
 func (m members) List(ctx context.Context, at cluster.Node) (map[string]bool, error) {
-	output, err := act(ctx, at, m.of.List, "")
+	output, err := act(ctx, at, m.of.List, "", "")
 	if err != nil {
 		return nil, err
 	}
@@ -31,7 +32,7 @@ func (m members) List(ctx context.Context, at cluster.Node) (map[string]bool, er
 }
 
 func (m members) Add(ctx context.Context, at cluster.Node, node string) (string, error) {
-	answer, err := act(ctx, at, m.of.Add, node)
+	answer, err := act(ctx, at, m.of.Add, node, "")
 	return strings.TrimSpace(answer), err
 }
 
@@ -39,22 +40,23 @@ func (m members) Add(ctx context.Context, at cluster.Node, node string) (string,
 func (m members) JoinsByItself() bool { return m.of.Add.IsZero() }
 
 func (m members) Remove(ctx context.Context, at cluster.Node, node string) error {
-	_, err := act(ctx, at, m.of.Remove, node)
+	_, err := act(ctx, at, m.of.Remove, node, "")
 	return err
 }
 
-func act(ctx context.Context, at cluster.Node, a inline.Action, member string) (string, error) {
-	at.Cluster = about{at.Cluster, member}
+func act(ctx context.Context, at cluster.Node, a inline.Action, member, answer string) (string, error) {
+	at.Cluster = about{at.Cluster, member, answer}
 	if a.Question != nil {
 		return a.Question.Send(ctx, at)
 	}
 	return Run(ctx, at, a.Command)
 }
 
-// about is a cluster whose views name the member that a command is about.
+// about is a cluster whose views name the member that a command is about, and the answer to
+// its lookup.
 type about struct {
 	cluster.Cluster
-	member string
+	member, answer string
 }
 
 func (c about) View(node string) (cluster.View, error) {
@@ -63,6 +65,6 @@ func (c about) View(node string) (cluster.View, error) {
 	if v.Changes != nil {
 		changes = *v.Changes
 	}
-	changes.Member, v.Changes = c.member, &changes
+	changes.Member, changes.Answer, v.Changes = c.member, cmp.Or(c.answer, changes.Answer), &changes
 	return v, err
 }

@@ -63,24 +63,40 @@ func (m *Members) check(views []cluster.View, doc *strictyaml.Document) {
 	}
 	(&compiler{doc: doc, parents: []any{m}}).checkID(&m.ID, views)
 	for _, a := range m.Actions() {
-		views := slices.Clone(views)
-		for i := 0; i < len(views) && a != &m.List; i++ {
-			views[i].Changes = &cluster.Changes{Members: views[i].Nodes, Member: views[0].Node}
-		}
-		if a.Question != nil {
-			a.Question.check(a, views, doc)
-			continue
-		}
-		for _, v := range views {
-			if _, err := a.Command.Args(v); err != nil {
-				doc.Errorf(templates.Hint(err), []any{a, m}, "%v", err)
-				break
-			}
+		if a == &m.List {
+			a.check(views, doc, m)
+		} else {
+			a.check(aboutMember(views), doc, m)
 		}
 	}
 }
 
-// memberOf returns the node that a request with this view adds or removes, or nil.
+func (a *Action) check(views []cluster.View, doc *strictyaml.Document, parent any) {
+	if a.Question != nil {
+		c := a.Question.check(views, doc, a, parent)
+		if _, err := a.Question.selectorFor(&c.sample); err != nil && doc.Failures() == 0 {
+			c.errorf(&a.Question.Value, selectorHint, "%v", err)
+		}
+		return
+	}
+	for _, v := range views {
+		if _, err := a.Command.Args(v); err != nil {
+			doc.Errorf(templates.Hint(err), []any{a, parent}, "%v", err)
+			return
+		}
+	}
+}
+
+// aboutMember returns views that have a .Member.
+func aboutMember(views []cluster.View) []cluster.View {
+	views = slices.Clone(views)
+	for i := range views {
+		views[i].Changes = &cluster.Changes{Members: views[i].Nodes, Member: views[0].Node}
+	}
+	return views
+}
+
+// memberOf returns the node that a request with this view is about, or nil.
 func memberOf(v cluster.View) *templates.Peer {
 	if v.Changes == nil || v.Changes.Member == "" {
 		return nil
@@ -88,6 +104,9 @@ func memberOf(v cluster.View) *templates.Peer {
 	member := templates.PeerOf(v, v.Changes.Member)
 	return &member
 }
+
+// NotFound is the error of a request whose path or method the node does not know.
+type NotFound struct{ error }
 
 // Send sends the request, and returns its value: a line for each element of a list. Its error is a
 // cluster.Failed if the node has refused it.
@@ -97,11 +116,15 @@ func (q *Question) Send(ctx context.Context, n cluster.Node) (string, error) {
 	case err != nil:
 		return "", err
 	case !r.accepts(r.answer) && slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed}, r.status):
-		return "", errors.New(r.message.String() + ": " + r.answer.String()) // the request may be wrong
+		return "", NotFound{errors.New(r.message.String() + ": " + r.answer.String())}
 	case !r.accepts(r.answer):
 		return "", cluster.CommandError([]string{r.message.String()}, r.answer.String(), "", "")
 	}
-	value := r.compiler.selector(&q.Value, true).find(r.answer)
+	selector, err := q.selectorFor(r.data)
+	if err != nil {
+		return "", err
+	}
+	value := selector.find(r.answer)
 	list, ok := value.([]any)
 	if !ok {
 		list = []any{value}
@@ -115,6 +138,20 @@ func (q *Question) Send(ctx context.Context, n cluster.Node) (string, error) {
 		lines = append(lines, text)
 	}
 	return strings.Join(lines, "\n"), nil
+}
+
+// selectorFor returns the selector of the value, which is a template too: a lookup finds a member
+// by its name.
+func (q *Question) selectorFor(d *data) (selector, error) {
+	t, err := newText(q.Value, inText)
+	if err != nil {
+		return nil, err
+	}
+	source, err := t.render(d)
+	if err != nil {
+		return nil, err
+	}
+	return newSelector(source, true)
 }
 
 // Listed returns the nodes that the output of List names at the node n: the first one of each line,

@@ -23,6 +23,9 @@ type Questions struct {
 	State   *State   `yaml:"state,omitempty"`
 	Settled *Settled `yaml:"settled,omitempty"`
 	Members *Members `yaml:"members,omitempty"`
+
+	Transfer    *Offer            `yaml:"transfer,omitempty"`
+	Maintenance map[string]*Offer `yaml:"maintenance,omitempty"`
 }
 
 // Question is what all of them have.
@@ -65,7 +68,7 @@ func (q Questions) Ports() (ports []string) {
 	if q.Settled != nil {
 		ports = append(ports, q.Settled.Port)
 	}
-	for _, a := range q.Members.Actions() {
+	for _, a := range q.Actions() {
 		if a.Question != nil {
 			ports = append(ports, a.Question.Port)
 		}
@@ -76,7 +79,7 @@ func (q Questions) Ports() (ports []string) {
 // Check reports mistakes, for nodes with these views.
 func (q Questions) Check(views []cluster.View, doc *strictyaml.Document) {
 	if l := q.Leader; l != nil {
-		c := l.check(l, views, doc)
+		c := l.check(views, doc, l)
 		c.conditions(&l.Leads)
 		c.checkID(&l.ID, views)
 		if l.Leads != nil && (l.Value != "" || l.ID != "" || l.OK != nil) {
@@ -86,11 +89,12 @@ func (q Questions) Check(views []cluster.View, doc *strictyaml.Document) {
 	if q.Members != nil && len(views) > 0 {
 		q.Members.check(views, doc)
 	}
+	q.checkOffers(views, doc)
 	if s := q.State; s != nil {
-		s.check(s, views, doc).selector(&s.Each, false)
+		s.check(views, doc, s).selector(&s.Each, false)
 	}
 	if s := q.Settled; s != nil {
-		c := s.check(s, views, doc)
+		c := s.check(views, doc, s)
 		c.selector(&s.Same, false)
 		if s.Value != "" {
 			c.errorf(&s.Value, "write same for a value that all nodes must have", "settled has no value")
@@ -100,8 +104,8 @@ func (q Questions) Check(views []cluster.View, doc *strictyaml.Document) {
 	}
 }
 
-func (q *Question) check(whole any, views []cluster.View, doc *strictyaml.Document) *compiler {
-	c := &compiler{doc: doc, parents: []any{whole}}
+func (q *Question) check(views []cluster.View, doc *strictyaml.Document, parents ...any) *compiler {
+	c := &compiler{doc: doc, parents: parents, sample: data{Answer: "1"}}
 	if len(views) > 0 {
 		c.sample.Member = memberOf(views[0])
 	}
@@ -130,6 +134,7 @@ type reply struct {
 	*answer
 	message
 	compiler *compiler // for the other fields of the question
+	data     *data     // of its templates
 }
 
 // errorf returns an error that shows the request and the answer.
@@ -145,7 +150,11 @@ func (q *Question) ask(ctx context.Context, n cluster.Node) (r reply, err error)
 	}
 	r.compiler = new(compiler)
 	request := r.compiler.request(&q.Request, new(map[string]string))
-	if r.message, err = request.render(&data{Node: n.Name, Member: memberOf(v)}); err != nil {
+	r.data = &data{Node: n.Name, Member: memberOf(v)}
+	if v.Changes != nil {
+		r.data.Answer = v.Changes.Answer
+	}
+	if r.message, err = request.render(r.data); err != nil {
 		return r, err
 	}
 	conn := connection{address: n.Address(q.port(v))}

@@ -116,8 +116,8 @@ func (c *compiler) text(field any, source string, p place) *text {
 		}
 	}
 	if err != nil {
-		c.errorf(field, "known: .Key, .Value of a write, .From of a cas, .Node, .Now, .Member of add and remove, "+
-			"and base64", "%v", err)
+		c.errorf(field, "known: .Key, .Value of a write, .From of a cas, .Node, .Now, .Member of add, remove and "+
+			"transfer, .Answer of a lookup, and base64", "%v", err)
 	}
 	return t
 }

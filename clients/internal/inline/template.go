@@ -21,7 +21,8 @@ type data struct {
 	Value, From any
 	Node        string
 	Now         int64
-	Member      *templates.Peer // that the request adds or removes
+	Member      *templates.Peer // that the request adds, removes or makes the leader
+	Answer      string          // of the lookup before the request
 }
 
 // place is the kind of text in which a template stands. It decides how values are escaped.

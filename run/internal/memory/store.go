@@ -33,11 +33,15 @@ const (
 	revertsChanges = "reverts-changes" // a new leader goes back to the first members
 	restartForgets = "restart-forgets" // a restarted node lists the first members for good
 	cannotStart    = "cannot-start"    // in an upgrade: the node exits at its start
+
+	offers            = "offers"             // no defect: it has a transfer and maintenance, unless it declines
+	stepsDown         = "steps-down"         // no defect: its transfer takes no target
+	compactionCrashes = "compaction-crashes" // a compaction crashes a node that has no leader
 )
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
 	deposedLoads, wedged, writesHang, leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart,
-	deposedDead, loadDelays, threeReplicas, revertsChanges}
+	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes}
 
 const (
 	// Latency is how long a node takes to answer.

@@ -1,0 +1,111 @@
+package inline
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"gopkg.in/yaml.v3"
+
+	"schism/cluster"
+	"schism/cluster/templates"
+	"schism/configs/strictyaml"
+	"schism/internal/lazy"
+)
+
+// Offer is something that an operator can ask of a node: a transfer, or a task of maintenance. It
+// is a command or a request.
+type Offer struct {
+	Command  templates.Command `yaml:"command,omitempty"`
+	Question `yaml:",inline"`
+	Lookup   Action        `yaml:"lookup,omitempty"` // it comes first, and its output is .Answer
+	Log      string        `yaml:"log,omitempty"`    // a regular expression for a line that proves a task
+	Within   time.Duration `yaml:"within,omitempty"` // the limit for a task
+}
+
+// DecodeYAML reads the fields, or only a command.
+func (o *Offer) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
+	type fields Offer
+	if n.Kind == yaml.MappingNode {
+		d.Value(n, (*fields)(o))
+	} else {
+		d.Value(n, &o.Command)
+	}
+}
+
+// Action returns the command or the request.
+func (o *Offer) Action() *Action {
+	if o.Command.IsZero() {
+		return &Action{Question: &o.Question}
+	}
+	return &Action{Command: o.Command}
+}
+
+// NamesMember reports whether one of its templates has .Member.
+func (o *Offer) NamesMember() bool {
+	text, _ := yaml.Marshal(o) // it was read from YAML
+	return strings.Contains(string(text), ".Member")
+}
+
+var taskName = lazy.Regexp(`^[a-zA-Z][a-zA-Z0-9-]{0,29}$`)
+
+// checkOffers reports the mistakes in the transfer and in the tasks.
+func (q Questions) checkOffers(views []cluster.View, doc *strictyaml.Document) {
+	if t := q.Transfer; t != nil {
+		t.check(aboutMember(views), doc)
+		if t.Log != "" || t.Within != 0 {
+			doc.Errorf("remove it; the next leader proves a transfer", []any{&t.Log, &t.Within, t},
+				"log and within are only for maintenance")
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(q.Maintenance)) {
+		task := q.Maintenance[name]
+		switch {
+		case !taskName().MatchString(name):
+			doc.Errorf("use letters, digits and hyphens", []any{task}, "invalid name %q", name)
+		case task.NamesMember():
+			doc.Errorf("a task is about the node that gets it: write .Node or .Self", []any{task},
+				"maintenance has no .Member")
+		default:
+			task.check(views, doc)
+		}
+	}
+}
+
+func (o *Offer) check(views []cluster.View, doc *strictyaml.Document) {
+	requests := o.HTTP != "" || o.Request.Send != ""
+	switch others := o.Body+o.Value+o.Port != "" || o.Headers != nil || o.OK != nil || o.More != nil; {
+	case o.Command.IsZero() && !requests:
+		doc.Errorf(`write command: ./ctl compact, or http: "POST /path", or send: "a line"`, []any{o},
+			"this needs a command or a request")
+	case !o.Command.IsZero() && (requests || others):
+		doc.Errorf("remove the command, or the fields of the request", []any{&o.Command, o},
+			"a command cannot have the fields of a request; it succeeds by its exit status")
+	default:
+		o.Action().check(views, doc, o)
+	}
+	if !o.Lookup.IsZero() {
+		o.Lookup.check(views, doc, o)
+	}
+	if _, err := regexp.Compile(o.Log); err != nil {
+		doc.Errorf("put a backslash before a sign that stands for itself", []any{&o.Log, o},
+			"log is a regular expression: %v", err)
+	}
+}
+
+// Actions returns all commands and requests by which the scenario changes the system or lists its
+// members.
+func (q Questions) Actions() []*Action {
+	all, offers := q.Members.Actions(), []*Offer{q.Transfer}
+	for _, name := range slices.Sorted(maps.Keys(q.Maintenance)) {
+		offers = append(offers, q.Maintenance[name])
+	}
+	for _, o := range offers {
+		if o != nil {
+			all = append(all, o.Action(), &o.Lookup)
+		}
+	}
+	return all
+}
