@@ -52,8 +52,12 @@ func TestEpisodes(t *testing.T) {
 // Each recipe applies to a system that has everything, names its faults, and leaves out the faults
 // that the user or the hunt has excluded. The scenario refuses none of them for good.
 func TestRecipes_All(t *testing.T) {
-	s := surveyed(t, store, everything...)
-	for _, r := range s.recipes {
+	bundled, etcd := surveyed(t, store, everything...), surveyed(t, "name: etcd\ncluster: {system: etcd}")
+	for _, r := range bundled.recipes {
+		s := bundled
+		if slices.Contains(r.Needs, "maintenance") {
+			s = etcd
+		}
 		if !strings.Contains(r.About, ". ") || !strings.HasSuffix(r.About, ".") {
 			t.Errorf("%s must say what happens, and which bugs that shows: %q", r.Name, r.About)
 		}

@@ -21,6 +21,8 @@ var needs = map[string]need{
 		func(w *writer) bool { return len(w.base.Nodes()) >= 5 }},
 	freeClients: {"clients that do not all wait for a failed leader",
 		func(*writer) bool { return true }},
+	"maintenance": {"a system that offers maintenance",
+		func(w *writer) bool { return w.can("maintain") }},
 	"retries": {"clients that send a request again within a few seconds", func(w *writer) bool {
 		retry := w.base.Workload.Retry
 		return retry != "" && retry != workload.RetryNone && w.attempt() <= enoughTime

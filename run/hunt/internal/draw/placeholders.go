@@ -66,6 +66,7 @@ var placeholders = map[string]placeholder{
 	"patience": {"30s", false, func(e *episode, _ float64) any { return e.patience() + e.base.Workload.Timeout }},
 	"rate":     {"0.95", false, func(e *episode, _ float64) any { return e.speed(pick(e.random, -1.0, -1, -1, 1)) }},
 	"slow":     {"0.95", false, func(e *episode, _ float64) any { return e.speed(-1) }},
+	"task":     {`""`, false, (*episode).anyTask},
 	"time":     {"1s", false, (*episode).nearTimeout},
 }
 

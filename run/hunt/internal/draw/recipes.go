@@ -79,6 +79,9 @@ func inGo() []*Recipe {
 		{Name: "changes", Scope: Quick, Weight: 11, write: (*episode).changes, factor: ifScenarioHasChanges,
 			About: "Members or versions change two to four times, alone, inside a failure or around one. Restarts " +
 				"and partitions then show what the nodes have saved, and which majority they count."},
+		{Name: "newcomer", Scope: Quick, Weight: 11, Needs: []string{"maintenance"}, write: (*episode).newcomer,
+			About: "A node gets orders for maintenance while it joins the cluster. " +
+				"It shows code that expects a state which the node does not have yet."},
 		{Name: "recoveries", Scope: Quick, Weight: 8, write: (*episode).recoveries,
 			About: "One node restarts again and again, and crashes each time at another call to its disk. " +
 				"It shows recoveries and snapshots that cannot be interrupted."},

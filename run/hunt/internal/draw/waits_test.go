@@ -22,7 +22,7 @@ var draws = flag.Int("draws", 1, "how often TestRecipes_NeverWaitInVain runs eac
 func TestRecipes_NeverWaitInVain(t *testing.T) {
 	const text = `
 name: store
-cluster: {system: memory}
+cluster: {system: memory, options: {defects: [offers]}}
 workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, timeout: 500ms, watchers: false}
 `
 	l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: 400 * time.Millisecond},
@@ -49,7 +49,7 @@ workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, ti
 					t.Errorf("run %d is %v: %q\n%s", 1+n, result.Verdict, why[:min(2, len(why))], steps)
 				}
 			}
-			if ran == 0 && !slices.Contains(r.Needs, "drift") && !strings.Contains(r.Text, "transfer:") { // it has neither
+			if ran == 0 && !slices.Contains(r.Needs, "drift") { // it has no clocks
 				t.Errorf("it has had no run: %v", why)
 			}
 		})
