@@ -136,7 +136,7 @@ func (e *episode) underOtherLoad(inner steps) steps {
 		return inner
 	}
 	if now := float64(e.base.Workload.Rate); 0 < now && now <= 300 && e.canRaiseLoad() && e.chance(50) {
-		return e.atRate(e.lessons.burst(4*now), inner)
+		return e.atRate(e.lessons.burst(4*now), wait(e.beats(unnoticed)), inner) // inner may take no time
 	}
 	return e.atRate(0, wait(e.beats(unnoticed)), inner)
 }
