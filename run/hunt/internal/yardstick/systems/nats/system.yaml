@@ -1,5 +1,8 @@
 debian: {nats-server: 2.9.10}
 programs:
+  nats-server-2.10.22:
+    package: github.com/nats-io/nats-server/v2
+    modules: [github.com/nats-io/nats-server/v2@v2.10.22]
   nats-server-2.10.23:
     package: github.com/nats-io/nats-server/v2
     modules: [github.com/nats-io/nats-server/v2@v2.10.23]
@@ -11,3 +14,6 @@ bugs:
         with: [any-restart]
         without: [any-disk]
         log: Error .* stream metafile
+  lost-stream:
+    signs: # a leader that is cut off answers old values, as its manual says
+      - {anomalies: [lost-write], with: [any-restart], without: [any-disk]}
