@@ -1,0 +1,26 @@
+//go:build coreos
+
+package main
+
+import (
+	"github.com/coreos/etcd/raft"
+	"github.com/coreos/etcd/raft/raftpb"
+)
+
+// The library under the import path that it had up to version 3.3.
+type (
+	config        = raft.Config
+	entry         = raftpb.Entry
+	hardState     = raftpb.HardState
+	memoryStorage = raft.MemoryStorage
+	message       = raftpb.Message
+	node          = raft.Node
+	readState     = raft.ReadState
+	snapshot      = raftpb.Snapshot
+)
+
+const msgProp, msgSnap, snapshotFinish = raftpb.MsgProp, raftpb.MsgSnap, raft.SnapshotFinish
+
+var restartNode, newMemoryStorage = raft.RestartNode, raft.NewMemoryStorage
+
+func voters(ids []uint64) raftpb.ConfState { return raftpb.ConfState{Nodes: ids} }
