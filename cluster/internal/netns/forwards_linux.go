@@ -25,11 +25,15 @@ const longestPoll = 20 * time.Millisecond
 // serve keeps the forwards to a port open while the node listens there, until life ends. So a
 // client is refused when the node would refuse it, and knows that its operation had no effect.
 func (n *node) serve(life context.Context, p port) {
+	knock := knocker{space: n.space}
+	defer knock.close()
 	for pause := time.Millisecond; life.Err() == nil; pause = min(2*pause, longestPoll) {
-		if forwards := n.forwards(life, p); forwards != nil {
-			keepOpen(life, forwards)
+		if !knock.refused(netip.AddrPortFrom(n.IP, p.Number)) || !knock.refused(netip.AddrPortFrom(localhost, p.Number)) {
+			if forwards := n.forwards(life, p); forwards != nil {
+				keepOpen(life, forwards)
+			}
 		}
-		wait.For(life, pause)
+		wait.For(life, wait.Beat(pause))
 	}
 }
 

@@ -114,11 +114,7 @@ func (p place) dial(ctx context.Context) (*net.TCPConn, error) {
 // dialInside uses the thread of the namespace only to create the socket. net.Dial would hold it
 // while the connection waits.
 func (p place) dialInside(ctx context.Context) (net.Conn, error) {
-	var fd int
-	err := p.space.do(func() (err error) {
-		fd, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
-		return err
-	})
+	fd, err := p.space.socket()
 	if err != nil {
 		return nil, err
 	}
@@ -131,11 +127,24 @@ func (p place) dialInside(ctx context.Context) (net.Conn, error) {
 	}
 	var failed error
 	err = raw.Write(func(fd uintptr) (done bool) {
-		failed = unix.Connect(int(fd), &unix.SockaddrInet4{Addr: p.address.Addr().As4(), Port: int(p.address.Port())})
+		failed = connect(int(fd), p.address)
 		return failed != unix.EINPROGRESS && failed != unix.EALREADY
 	})
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
 	return net.FileConn(socket)
+}
+
+// socket returns a TCP socket of the namespace that does not block.
+func (s *space) socket() (fd int, err error) {
+	err = s.do(func() (err error) {
+		fd, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
+		return err
+	})
+	return fd, err
+}
+
+func connect(fd int, to netip.AddrPort) error {
+	return unix.Connect(fd, &unix.SockaddrInet4{Addr: to.Addr().As4(), Port: int(to.Port())})
 }
