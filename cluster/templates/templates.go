@@ -30,6 +30,12 @@ func (t Text) Render(v cluster.View) (string, error) {
 	return strictyaml.Expand(text), err
 }
 
+// MayUseRestart is false if the template cannot depend on whether the node has run before.
+func (t Text) MayUseRestart() bool { return restartField().MatchString(string(t)) }
+
+// restartField matches the fields of Node that depend on cluster.View.Restart.
+var restartField = lazy.Regexp(`\.(Restart|Bootstraps|Joins)`)
+
 // parsed has the templates by their texts. A hunt executes the same few thousands of times.
 var parsed sync.Map
 

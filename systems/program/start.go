@@ -1,9 +1,11 @@
 package program
 
 import (
+	"maps"
 	"slices"
 
 	"schism/cluster"
+	"schism/cluster/templates"
 	"schism/configs/strictyaml"
 )
 
@@ -32,6 +34,10 @@ func (p *Settings) restart(v cluster.View) cluster.Setup {
 
 // restartsDiffer reports whether a template depends on whether the node has run before.
 func (p *Settings) restartsDiffer(views []cluster.View) bool {
+	texts := append(slices.Collect(maps.Values(p.Env)), templates.Text(p.Command.String()))
+	if !slices.ContainsFunc(texts, templates.Text.MayUseRestart) {
+		return false
+	}
 	words := func(v cluster.View) []string {
 		all, _ := p.Command.Args(v) // Check reports the errors
 		for name, text := range p.Env {
