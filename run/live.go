@@ -31,7 +31,11 @@ func (r *run) judgeLive(ctx context.Context, stop func()) {
 	if !slices.Contains(r.s.Expect.Allow, checker.CrashedNode) {
 		checks = append(checks, nodes.Exits{Allowed: r.s.Expect.Exits})
 	}
-	if err := live.New(checks, found).Follow(ctx, r.dir.History()); err != nil {
+	watcher := live.New(checks, found)
+	if r.o.Hunt.Sparing {
+		watcher.Spare()
+	}
+	if err := watcher.Follow(ctx, r.dir.History()); err != nil {
 		r.log.Event("live checks have stopped, the final check decides: %v", err)
 	}
 }

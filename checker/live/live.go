@@ -44,14 +44,22 @@ type Judge struct {
 
 // bounds limit the resources that live checking takes from the run.
 type bounds struct {
-	pause  time.Duration // the least pause between two judgements
-	delay  time.Duration // the longest delay of a report, if possible
-	rest   int           // the pause after a judgement, as a multiple of the time it took
-	events int64         // the longest beginning that is judged
+	pause   time.Duration // the least pause between two judgements
+	delay   time.Duration // the longest delay of a report, if possible
+	rest    int           // the pause after a judgement, as a multiple of the time it took
+	sparing bool          // the pause is never shortened to keep the delay
+	events  int64         // the longest beginning that is judged
 }
 
 func usualBounds() bounds {
 	return bounds{pause: 100 * time.Millisecond, delay: 2 * time.Second, rest: 9, events: 4_000_000}
+}
+
+// sparingBounds give up fast reports of long histories, and take a fortieth of a processor.
+func sparingBounds() bounds {
+	b := usualBounds()
+	b.pause, b.rest, b.sparing = 500*time.Millisecond, 39, true
+	return b
 }
 
 // restAfter returns the pause after a judgement. It grows with the age of the run, because each
@@ -62,7 +70,7 @@ func usualBounds() bounds {
 // shortens it.
 func (b bounds) restAfter(took, age time.Duration) time.Duration {
 	rest := max(time.Duration(b.rest)*took, min(age/20, b.delay/2))
-	if inTime := b.delay - 2*took; inTime >= took {
+	if inTime := b.delay - 2*took; inTime >= took && !b.sparing {
 		rest = min(rest, inTime)
 	}
 	return max(rest, b.pause)
@@ -72,6 +80,10 @@ func (b bounds) restAfter(took, age time.Duration) time.Duration {
 func New(checks []checker.Checker, found func(checker.Anomaly)) *Judge {
 	return &Judge{checks: checks, limits: usualBounds(), found: found, reported: make(map[[2]string]bool)}
 }
+
+// Spare makes the Judge look less often, for runs that compete for the processors. Call it before
+// Follow.
+func (l *Judge) Spare() { l.limits = sparingBounds() }
 
 // Follow judges the history at path until ctx ends.
 func (l *Judge) Follow(ctx context.Context, path string) error {

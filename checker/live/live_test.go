@@ -240,3 +240,13 @@ func TestLive_Rests(t *testing.T) {
 		}
 	}
 }
+
+func TestLive_Spares(t *testing.T) {
+	l := New(nil, nil)
+	l.Spare()
+	for took := time.Millisecond; took < time.Minute; took *= 2 {
+		if rest := l.limits.restAfter(took, time.Minute); 40*took > took+rest {
+			t.Errorf("after %v of work it rests only %v", took, rest)
+		}
+	}
+}

@@ -97,6 +97,7 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
+	o.Hunt.Sparing = true
 	job := repeating
 	o.Finishing = func() func() { return h.jobs.rest(job) }
 	if on != nil {

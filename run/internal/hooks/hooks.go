@@ -3,9 +3,11 @@ package hooks
 
 import "time"
 
-// Hunt changes how a run ends. The zero value changes nothing.
+// Hunt changes how a run is checked and how it ends. The zero value changes nothing.
 type Hunt struct {
 	// Hurry limits the last reads of a run that has nothing more to prove: it has ended at its
 	// anomaly, or no write has ever succeeded.
 	Hurry time.Duration
+	// Sparing makes the checks during the run take less processor time, and find anomalies later.
+	Sparing bool
 }
