@@ -19,11 +19,12 @@ client:
     body: '{"f":"cas","key":"{{.Key}}","old":{{.From}},"value":{{.Value}}}'
     mismatch: .mismatch == true
     ok: .value == null
-workload: {name: append, rate: 50/s, keys: 2, duration: 1m, stop: after-faults}
+workload: {name: append, clients: 15, rate: 50/s, keys: 2, duration: 4m, timeout: 2s, stop: after-faults}
 variants:
   anomaly:
     nemesis:
       - at: 1s
+        times: 5
         sequence:
           - partition: [leader, rest]
             name: p
@@ -31,13 +32,16 @@ variants:
               - {until: leader changed, within: 10s}
               - {wait: 1s}
               - {kill: [leader, one-follower], meanwhile: [{end: p}, {wait: 1s}]}
-          - {wait: 8s}
+          - {wait: 3s}
+          - {until: recovered, within: 20s}
     expect:
       verdict: invalid
       allow: [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable]
   control:
     nemesis:
       - at: 1s
+        times: 5
         sequence:
           - {partition: [leader, rest], meanwhile: [{until: leader changed, within: 10s}, {wait: 2s}]}
-          - {wait: 8s}
+          - {wait: 3s}
+          - {until: recovered, within: 20s}

@@ -1,0 +1,10 @@
+debian: {openvswitch-common: 3.1.0}
+bugs:
+  compact:
+    signs:
+      - {anomalies: [crashed-node], message: "(?i)segmentation fault|SIGSEGV", without: [any-disk]}
+  twice:
+    signs:
+      - anomalies: [duplicate-apply, stale-read, non-linearizable]
+        with: [any-network|pause]
+        without: [any-disk]
