@@ -20,7 +20,7 @@ client:
   delete: {send: "DEL {{.Key}}", ok: /^:\d/}
   fail: [/^-MOVED/, /node is not the leader/]
   follow: /^-MOVED 0 (\S+)/
-workload: {name: register, clients: 12, rate: 100/s, keys: 1, duration: 4m, timeout: 500ms, stop: after-faults}
+workload: {name: register, clients: 12, rate: 100/s, keys: 1, duration: 4m, timeout: 2s, stop: after-faults}
 variants:
   anomaly:
     nemesis: [{at: 1s, for: 10ms, kill: all}, {at: 8s, for: 10ms, power-loss: all}]

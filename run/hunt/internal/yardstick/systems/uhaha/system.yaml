@@ -9,4 +9,4 @@ bugs:
       - {anomalies: [stale-read], with: [pause], without: [any-disk]}
   wal:
     signs:
-      - {anomalies: [no-recovery, unavailable, stuck-follower], without: [any-disk], log: "out of order"}
+      - {anomalies: [no-recovery, unavailable, stuck-follower], without: [any-disk], log: "failed to clear log suffix.*out of range"}

@@ -19,7 +19,7 @@ client:
   delete: {send: "DEL {{.Key}}", ok: /^:\d/}
   fail: [/^-MOVED/, /node is not the leader/]
   follow: /^-MOVED 0 (\S+)/
-workload: {name: register, clients: 12, rate: 100/s, keys: 1, duration: 4m, timeout: 500ms, stop: after-faults}
+workload: {name: register, clients: 12, rate: 100/s, keys: 1, duration: 4m, timeout: 2s, stop: after-faults}
 checks: [linearizable, recovery]
 nemesis: [{at: 2s, sequence: [{partition: [leader, rest], for: 5s}, {wait: 8s}]}]
 variants:
