@@ -7,5 +7,8 @@ bugs:
         with: [any-network|pause]
         without: [any-restart]
   term:
+    # The other bug has the same anomalies, so this one has a hunt without snapshots.
+    set:
+      - cluster.command=--http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}} --compact 1000000
     signs:
       - {anomalies: *lost, with: [any-network|pause, kill|restart|rolling-restart], without: [any-disk]}
