@@ -48,7 +48,7 @@ def do(db: socket.socket, f: str, key: str, value: Any) -> Json:
     def put(new: Any) -> Json:
         return {"op": "insert", "table": "kv", "row": {"k": key, "v": str(new)}}
 
-    row = {"table": "kv", "where": [["k", "==", key]]}
+    row: Json = {"table": "kv", "where": [["k", "==", key]]}
     drop = {"op": "delete", **row}
     if f == "write":
         run(drop, put(value))
