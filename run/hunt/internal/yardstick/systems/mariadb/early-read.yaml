@@ -13,11 +13,14 @@ cluster:
   command: '{{.Data}} --bind-address={{.Host}} --port={{.Port "client"}}'
   ready: {within: 3m}
 client: {driver: mysql}
-workload: {name: register, clients: 2, rate: 10/s, keys: 1, mix: {write: 1}, timeout: 10s, duration: 5m,
+workload: {name: register, clients: 2, rate: 10/s, keys: 1, mix: {write: 1}, timeout: 10s, duration: 15m,
   stop: after-faults}
 nemesis:
   - at: 1s
+    times: 3
     sequence:
+      - {ask: {f: write, key: first, at: n1}}
+      - {ask: {f: write, key: second, at: n1}}
       - slow-disk: {at: n1, by: 2s}
         meanwhile:
           - {ask: {f: write, key: first, at: n1, background: true}}
@@ -26,6 +29,8 @@ nemesis:
           - {wait: 500ms}
           - {ask: {f: read, key: second, at: n1}}
           - {kill: n1, for: 100ms}
+      - {until: written, within: 1m}
+      - {ask: {f: read, key: second, at: n1}}
 variants:
   anomaly:
     expect: {verdict: invalid, allow: [lost-write, stale-read, reordered, non-linearizable]}
