@@ -1,6 +1,7 @@
 debian: {etcd-server: 3.4.23}
 programs:
   etcd-3.5.2: {package: go.etcd.io/etcd/server/v3, modules: [go.etcd.io/etcd/server/v3@v3.5.2]}
+  etcd-3.5.5: {package: go.etcd.io/etcd/server/v3, modules: [go.etcd.io/etcd/server/v3@v3.5.5]}
   etcd-3.5.16: {package: go.etcd.io/etcd/server/v3, modules: [go.etcd.io/etcd/server/v3@v3.5.16]}
 bugs:
   early-answer:
@@ -16,3 +17,8 @@ bugs:
     set: [client.options.compact=true]
     signs:
       - {anomalies: [skipped-record], message: delete}
+  torn-record:
+    aside: true
+    set: [cluster.binary=./etcd-3.5.5]
+    signs:
+      - {anomalies: [crashed-node, no-recovery], log: max entry size limit exceeded}
