@@ -119,6 +119,7 @@ type life struct {
 	bypass  bypass
 	moment  *watch         // the wait for the moment at which it strikes; nil if there is none
 	ending  errgroup.Group // a step inside that ends it while it waits for a moment
+	proving errgroup.Group // the first proof, if the steps inside do not wait for it
 	// working is the work of a strike that is a worker.
 	working sync.WaitGroup
 	// meanwhile carries out the steps during which the fault lasts; nil: there are none.
@@ -158,7 +159,7 @@ func (l *life) stay(ctx context.Context) error {
 	}
 	lasted := l.meanwhile != nil
 	if lasted {
-		if err := l.meanwhile(ctx); err != nil || l.over {
+		if err := errors.Join(l.meanwhile(ctx), l.proving.Wait()); err != nil || l.over {
 			return err
 		}
 	} else {
@@ -175,7 +176,7 @@ func (l *life) endEarly(ctx context.Context) error {
 	if l.over {
 		return nil
 	}
-	err := errors.Join(l.prove(ctx, "at its end: "), l.end(ctx))
+	err := errors.Join(l.proving.Wait(), l.prove(ctx, "at its end: "), l.end(ctx))
 	l.over = true
 	return err
 }
@@ -272,6 +273,10 @@ func (l *life) apply(ctx context.Context) (struck bool, err error) {
 		return false, err
 	}
 	if _, later := l.strike.(Latent); later {
+		return true, nil
+	}
+	if l.step.AtOnce && l.meanwhile != nil {
+		l.proving.Go(func() error { return l.prove(ctx, "") })
 		return true, nil
 	}
 	return true, l.prove(ctx, "")

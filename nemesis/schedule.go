@@ -41,6 +41,7 @@ type Step struct {
 	Until     Condition     // the zero value: none
 	For       time.Duration // with Until: the time limit for the condition
 	Meanwhile []Step
+	AtOnce    bool // the steps in Meanwhile begin while the fault is proved, and not after that
 }
 
 // Length is the longest time that one round can take according to the schedule. Operations, and
@@ -307,6 +308,8 @@ func (s Step) String() string {
 	case s.Ask != nil:
 		parts = append(parts, s.Ask.String())
 	case s.End != "" && s.Until.moment == nil:
+	case len(s.Meanwhile) > 0 && s.AtOnce:
+		parts = append(parts, "at once, meanwhile:")
 	case len(s.Meanwhile) > 0:
 		parts = append(parts, "meanwhile:")
 	case s.Until != Condition{}:

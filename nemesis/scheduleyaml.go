@@ -98,8 +98,11 @@ func (s *Step) decode(n *yaml.Node, fields []strictyaml.Field, known []string, d
 		case "meanwhile":
 			had["meanwhile"] = f.Key
 			d.Value(f.Value, &s.Meanwhile)
+		case "at-once":
+			had["at-once"] = f.Key
+			d.Value(f.Value, &s.AtOnce)
 		default:
-			s.fault(f, append(known, "ask", "end", "for", "meanwhile", "name", "wait", "until", "within"), d)
+			s.fault(f, append(known, "ask", "at-once", "end", "for", "meanwhile", "name", "wait", "until", "within"), d)
 		}
 	}
 	if d.Failures() == before {
@@ -137,6 +140,8 @@ func (s *Step) checkFields(n *yaml.Node, had map[string]*yaml.Node, d *strictyam
 	case had["name"] != nil && s.Fault == nil && s.Until.moment == nil:
 		d.Fail(had["name"], "write {kill: leader, name: e}, or ask: {f: read, key: x, at: leader, name: e}",
 			"a name stands beside a fault, or inside ask, or beside a wait for a line or a call")
+	case had["at-once"] != nil && meanwhile == nil:
+		d.Fail(had["at-once"], "write it beside the fault whose steps must not wait", "at-once needs meanwhile")
 	case s.Ask != nil && (s.Fault != nil || len(had) > 0):
 		d.Fail(n, "write two steps", "an operation needs its own step")
 	case s.Ask != nil:
@@ -221,6 +226,8 @@ func (s Step) fields() (fields []any) {
 		return append(fields, "ask", s.Ask)
 	case s.End != "":
 		return append(fields, "end", s.End)
+	case len(s.Meanwhile) > 0 && s.AtOnce:
+		return append(fields, "at-once", true, "meanwhile", s.Meanwhile)
 	case len(s.Meanwhile) > 0:
 		return append(fields, "meanwhile", s.Meanwhile)
 	case s.Until != Condition{}:

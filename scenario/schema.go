@@ -322,6 +322,7 @@ func (g *schemer) step(others schema) schema {
 	needed := []string{"wait", "until", "end", "ask"} // one of them, or of the faults, or a sequence
 	properties["ask"] = g.ask()
 	properties["meanwhile"] = schema{"type": "array", "minItems": 1, "items": g.ref("step")}
+	properties["at-once"] = schema{"type": "boolean"}
 	maps.Copy(properties, others)
 	_, isEntry := others["sequence"]
 	if isEntry {
