@@ -20,6 +20,8 @@ type DiskCall struct {
 	Name string `json:"name"`
 	File string `json:"file"`         // its path in the data directory, which itself is "."
 	To   string `json:"to,omitempty"` // the new path, for a rename
+	// Failed is how many calls a trap with Fail has refused, from this one on.
+	Failed int `json:"failed,omitempty"`
 }
 
 func (c DiskCall) String() string {
@@ -41,6 +43,8 @@ type DiskTrap struct {
 	After bool `json:"after,omitempty"`
 	// Skip is the number of such calls that pass first.
 	Skip int `json:"skip,omitempty"`
+	// Fail, if it is not 0, makes this number of such calls fail with EIO. The trap then holds none.
+	Fail int `json:"fail,omitempty"`
 }
 
 // LongestHold limits how long a disk holds a call.
@@ -52,7 +56,8 @@ type DiskCalls interface {
 	// it. They go on when another trap replaces this one, or after LongestHold. A call ends without
 	// effect when its process is killed.
 	TrapDiskCall(ctx context.Context, node string, t DiskTrap) error
-	// HeldDiskCall returns the call that the trap has caught, unless it has let the calls go on.
+	// HeldDiskCall returns the call that the trap has caught, unless it has let the calls go on. For
+	// a trap with Fail, that is the first call that failed.
 	HeldDiskCall(ctx context.Context, node string) (DiskCall, error)
 	// CountDiskCalls counts the calls since the last count, by their kind: "fsync wal/*.log".
 	CountDiskCalls(ctx context.Context, node string) (map[string]int, error)

@@ -29,7 +29,7 @@ const (
 
 func (n *Nemesis) newDetector(ctx context.Context, m *Moment, node string) (detector, error) {
 	if m.call() != "" {
-		return n.setTrap(ctx, m, node)
+		return n.awaitCall(ctx, m, node)
 	}
 	return n.Env.followLog(node, m.Log)
 }
@@ -74,43 +74,26 @@ func (l *lineDetector) close(context.Context) error {
 }
 
 type callDetector struct {
-	n     *Nemesis
-	disks cluster.DiskCalls
-	node  string
-	side  string // before or after
+	*trap
+	side string // before or after
 }
 
-func (n *Nemesis) setTrap(ctx context.Context, m *Moment, node string) (detector, error) {
-	disks, ok := n.Env.Cluster.(cluster.DiskCalls)
-	if !ok {
-		return nil, errors.New("this runtime cannot hold calls to disks")
+func (n *Nemesis) awaitCall(ctx context.Context, m *Moment, node string) (detector, error) {
+	t, err := n.Env.setTrap(ctx, node,
+		cluster.DiskTrap{Call: m.call(), Files: m.Files, After: m.After != "", Skip: max(0, m.Hit-1)})
+	if err != nil {
+		return nil, err
 	}
-	if _, taken := n.trapped.LoadOrStore(node, true); taken {
-		return nil, fmt.Errorf("another step is waiting for a call of %s", node)
-	}
-	l := &callDetector{n, disks, node, "before"}
 	if m.After != "" {
-		l.side = "after"
+		return &callDetector{t, "after"}, nil
 	}
-	trap := cluster.DiskTrap{Call: m.call(), Files: m.Files, After: m.After != "", Skip: max(0, m.Hit-1)}
-	if err := disks.TrapDiskCall(ctx, node, trap); err != nil {
-		return nil, errors.Join(err, l.close(ctx))
-	}
-	return l, nil
+	return &callDetector{t, "before"}, nil
 }
 
 func (l *callDetector) saw(ctx context.Context) (string, error) {
-	call, err := l.disks.HeldDiskCall(ctx, l.node)
+	call, err := l.caught(ctx)
 	if err != nil || call == (cluster.DiskCall{}) {
 		return "", err
 	}
 	return fmt.Sprintf("%s the %s at %s", l.side, strictyaml.Mask(call.String()), l.node), nil
-}
-
-// close lets the calls go on, even if the run has ended.
-func (l *callDetector) close(ctx context.Context) error {
-	ctx, cancel := forUndo(ctx)
-	defer cancel()
-	defer l.n.trapped.Delete(l.node)
-	return l.disks.TrapDiskCall(ctx, l.node, cluster.DiskTrap{})
 }

@@ -133,6 +133,14 @@ func (e *Env) start(ctx context.Context, node string) error {
 	})
 }
 
+// restart kills what is left of a node, and starts it.
+func (e *Env) restart(ctx context.Context, node string) error {
+	if err := e.Cluster.KillNode(ctx, node); err != nil {
+		return err
+	}
+	return e.start(ctx, node)
+}
+
 // release ends one hold on each node that is down, and starts those that no other fault holds.
 func (e *Env) release(ctx context.Context, nodes []string) error {
 	return e.down.change(nodes, -1, func(_, changed []string) error {

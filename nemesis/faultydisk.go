@@ -153,12 +153,7 @@ func (f *failDisks) Undo(ctx context.Context, e *Env) error {
 	}
 	defer e.badDisks.add(f.nodes, -1)
 	return e.down.change(f.nodes, -1, func(_, changed []string) error {
-		return nodeset.Each(changed, func(node string) error {
-			if err := e.Cluster.KillNode(ctx, node); err != nil {
-				return err
-			}
-			return e.start(ctx, node)
-		})
+		return nodeset.Each(changed, func(node string) error { return e.restart(ctx, node) })
 	})
 }
 
@@ -199,5 +194,6 @@ func testDisks(ctx context.Context, e *Env, nodes []string, wanted func(cluster.
 	return all, strings.Join(words, "; "), nil
 }
 
-// BadDisk reports whether a fault has filled or broken the node's disk. The node may exit then.
-func (e *Env) BadDisk(node string) bool { return e.badDisks.holds(node) }
+// BadDisk reports whether a fault has filled or broken the node's disk, or has made one of its
+// calls fail and is not over. The node may exit then.
+func (e *Env) BadDisk(node string) bool { return e.badDisks.holds(node) || e.metDiskError(node) }

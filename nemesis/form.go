@@ -8,7 +8,8 @@ import "cmp"
 type Form struct {
 	Class Class
 	// Weight is how often the hunt chooses the fault, compared with the others. It is low for faults
-	// that take long to prove, and for those with much the same effect as another one.
+	// that take long to prove, and for those with much the same effect as another one. With 0, only
+	// recipes use it, because it needs other steps around it.
 	Weight int
 	// Text is the YAML of the fault. $(a|b) is a choice, $nodes a selector, $time a time near the
 	// time-outs of the system, and $rate the speed of a clock that the system just tolerates.

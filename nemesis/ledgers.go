@@ -22,12 +22,14 @@ type ledgers struct {
 	diskFaults ledger[failedDisk]   // a disk has the combined effect of its entries
 	skewed     ledger[string]       // a wall clock is set right when its last hold ends
 	loads      loads                // the clients send at the rate of the newest one
+	trapped    sync.Map             // the nodes at which a step waits for a call to the disk; only one step can
 	// down has the nodes that only the end of their last hold may start. Such a node may still run: an
 	// armed failpoint holds it before it crashes.
 	down ledger[string]
 
 	// These explain a node's state to other faults and to the run. They send no orders.
 	badDisks ledger[string] // nodes that may exit, because their disks are full or broken
+	erring   sync.Map       // by node, the *diskErrors that lets it exit once a call has failed
 	changing ledger[string] // nodes that a step is adding, removing or upgrading
 	busy     activity       // counts a fault from its start until it is undone
 

@@ -57,7 +57,6 @@ func (m *Moment) selectors() (all []*Selector) {
 func (m *Moment) check(nodes []string, d *strictyaml.Document) {
 	const example = `write until: {log: "installing snapshot"}, or until: {before: rename, files: "*.snap"}`
 	_, badLine := regexp.Compile(m.Log)
-	_, badFiles := path.Match(m.Files, "x")
 	switch call := m.call(); {
 	case (m.Log == "") == (call == "") || m.Before != "" && m.After != "":
 		d.Errorf(example, []any{m}, "until needs exactly one of log, before and after")
@@ -68,11 +67,19 @@ func (m *Moment) check(nodes []string, d *strictyaml.Document) {
 		d.Errorf(example, []any{&m.Files}, "files needs before or after")
 	case d.Has(&m.Hit) && (call == "" || m.Hit < 1):
 		d.Errorf("write until: {before: fsync, hit: 2}", []any{&m.Hit}, "hit counts the calls to a disk, from 1")
-	case call != "" && !slices.Contains(diskCalls(), call):
-		d.Errorf("the calls are "+strings.Join(diskCalls(), ", "), []any{&m.Before, &m.After}, "unknown call %q", call)
-	case badFiles != nil || path.IsAbs(m.Files):
-		d.Errorf(`write the end of a path in the data directory: files: "wal/*.log"`, []any{&m.Files},
-			"%q is not a pattern for files", m.Files)
+	case call != "":
+		checkCall(call, []any{&m.Before, &m.After}, &m.Files, d)
 	}
 	m.At.check(nodes, d)
+}
+
+// checkCall reports an unknown call, which is written at a place, or a wrong pattern for its files.
+func checkCall(call string, at []any, files *string, d *strictyaml.Document) {
+	switch _, badFiles := path.Match(*files, "x"); {
+	case !slices.Contains(diskCalls(), call):
+		d.Errorf("the calls are "+strings.Join(diskCalls(), ", "), at, "unknown call %q", call)
+	case badFiles != nil || path.IsAbs(*files):
+		d.Errorf(`write the end of a path in the data directory: files: "wal/*.log"`, []any{files},
+			"%q is not a pattern for files", *files)
+	}
 }

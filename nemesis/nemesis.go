@@ -43,7 +43,6 @@ type Nemesis struct {
 	lastAsk atomic.Int64
 	late    atomic.Int64 // faults that did not strike because the run ended first
 	tokens  tokens
-	trapped sync.Map // the nodes at which a step waits for a call to the disk
 	played  sync.Map // the places of the faults that are over
 }
 

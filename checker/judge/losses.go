@@ -23,6 +23,7 @@ var nodeEffects = []struct {
 	{history.Restarted, "was restarted", "were restarted", true},
 	{history.Crashed, "crashed", "crashed", true},
 	{history.DiskFailed, "had a disk that failed", "had disks that failed", true},
+	{history.DiskError, "was exposed to a disk error", "were exposed to disk errors", true},
 	{history.Paused, "was paused", "were paused", false},
 	{history.DiskSlow, "had a slow disk", "had slow disks", false},
 	{history.ClockWrong, "had a wrong clock", "had wrong clocks", false},

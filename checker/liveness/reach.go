@@ -73,7 +73,7 @@ func (r reach) epoch(h *history.History, i interval) epoch {
 		for _, l := range all.Cut {
 			e.cut[l] = true
 		}
-		for _, node := range all.Effects.Any(history.Down, history.Paused, history.DiskFailed) {
+		for _, node := range all.Effects.Any(history.Down, history.Paused, history.DiskFailed, history.DiskError) {
 			e.down[node] = true
 		}
 	}

@@ -19,6 +19,7 @@ import (
 //	cause          excuses an exit                      excuses a system that does not serve
 //	damaged files  until the node gets an empty disk    the same
 //	failing disk   while it fails: see Exit.Expected    never: the nodes restart on working disks
+//	disk error     the same, and for the aftermath      until the node restarts
 //	wrong clock    for the aftermath, or if the node    until the system has served a write
 //	               blames the time
 //	slow disk      for the aftermath                    never
@@ -61,6 +62,9 @@ func excuseExit(h *history.History, x history.Exit) string {
 		if recent && !startedAfter(h, x, f) {
 			harmed = append(harmed, effects.Any(history.DiskSlow, history.ClockWrong)...)
 		}
+		if recent && outlived(h, f, x.Node, x.At) {
+			harmed = append(harmed, effects[history.DiskError]...)
+		}
 		if untimely().MatchString(x.Words) {
 			harmed = append(harmed, effects[history.ClockWrong]...)
 		}
@@ -80,7 +84,9 @@ func Exhausted(answers string) string {
 func excuseNoService(h *history.History, x history.Exit) string {
 	answers, _, _ := strings.Cut(x.Text, history.LastLine)
 	lacking := Exhausted(answers)
-	diskFailed := func(f history.FaultLife) bool { return len(f.Resolved().Effects[history.DiskFailed]) > 0 }
+	diskFailed := func(f history.FaultLife) bool {
+		return len(f.Resolved().Effects.Any(history.DiskFailed, history.DiskError)) > 0
+	}
 	if !slices.ContainsFunc(h.Faults, diskFailed) { // else the log may still end with the errors of that fault
 		lacking = cmp.Or(lacking, scarce().FindString(x.Words))
 	}
@@ -116,8 +122,19 @@ func lingers(h *history.History, x history.Exit) func(*history.FaultLife, histor
 		if len(effects[history.Commanded]) > 0 { // it may have removed the node from the cluster
 			return !wroteBetween(h, x.Node, f.Healed+aftermath, x.At)
 		}
+		if nodes := effects[history.DiskError]; len(nodes) > 0 { // a node may stop writing until its restart
+			return slices.ContainsFunc(nodes, func(node string) bool { return outlived(h, f, node, x.At) })
+		}
 		return len(damaged(h, f, x.At)) > 0
 	}
+}
+
+// outlived reports whether the process that a node had when a fault began still runs at a time.
+func outlived(h *history.History, f *history.FaultLife, node string, at time.Duration) bool {
+	restart := lastRestart(h, history.Exit{Node: node, At: at})
+	return (restart == nil || restart.End < f.Start) && !slices.ContainsFunc(h.Exits, func(x history.Exit) bool {
+		return x.Node == node && f.Start <= x.At && x.At < at
+	})
 }
 
 // Lingering names a fault that is over, but may still keep the cluster from serving at a time. It

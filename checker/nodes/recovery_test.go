@@ -88,3 +88,35 @@ func TestExits_SlowDisk(t *testing.T) {
 		}
 	}
 }
+
+// A disk error excuses only the process that has met it.
+func TestDiskError_Excuses(t *testing.T) {
+	fault := func(effect history.Effect, start time.Duration) history.FaultLife {
+		return history.FaultLife{Start: start, Active: start, End: start + time.Second, Healed: start + time.Second,
+			Events: []history.Fault{{Effects: history.On([]string{"n2"}, effect)}}}
+	}
+	outlived := []history.FaultLife{fault(history.DiskError, time.Second)}
+	restarted := []history.FaultLife{outlived[0], fault(history.Down, 3*time.Second)}
+	for _, c := range []struct {
+		faults  []history.FaultLife
+		exit    history.Exit
+		excused bool
+	}{
+		{outlived, history.Exit{Node: "n2", At: 5 * time.Second}, true},
+		{outlived, history.Exit{Node: "n1", At: 5 * time.Second}, false},
+		{outlived, history.Exit{Node: "n2", At: 15 * time.Second}, false},
+		{restarted, history.Exit{Node: "n2", At: 5 * time.Second}, false},
+	} {
+		if why := excuseExit(&history.History{Faults: c.faults}, c.exit); (why != "") != c.excused {
+			t.Errorf("%+v after %d faults: the excuse is %q", c.exit, len(c.faults), why)
+		}
+	}
+	for want, faults := range map[checker.Verdict][]history.FaultLife{
+		checker.Unknown: outlived, checker.Invalid: restarted,
+	} {
+		h := &history.History{Faults: faults, NotRecovered: []history.Exit{{Text: "all writes fail", At: time.Minute}}}
+		if got := (Recovery{}).Check(t.Context(), h).Verdict; got != want {
+			t.Errorf("no recovery after %d faults: %v, want %v", len(faults), got, want)
+		}
+	}
+}

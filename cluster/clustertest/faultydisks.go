@@ -65,6 +65,23 @@ func losePower(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 	}
 	if disks, ok := b.Cluster.(cluster.DiskCalls); ok {
 		killInCall(t, b, disks)
+		failCall(t, b, disks)
+	}
+}
+
+// failCall checks that a program gets errors from as many calls as a trap says, and then no more.
+func failCall(t *testing.T, b *bench, disks cluster.DiskCalls) {
+	for _, name := range []string{cluster.CallWrite, cluster.CallFsync} {
+		must(t, disks.TrapDiskCall(t.Context(), "n2", cluster.DiskTrap{Call: name, Files: "note", Skip: 1, Fail: 2}))
+		for i, fails := range []bool{false, true, true, false} {
+			if err := b.n2.call("PUT", "/data/note", nil, "text", new(string)); (err != nil) != fails {
+				t.Errorf("%s number %d: %v, want an error: %t", name, i+1, err, fails)
+			}
+		}
+		call, err := disks.HeldDiskCall(t.Context(), "n2")
+		if want := (cluster.DiskCall{Name: name, File: "note", Failed: 2}); err != nil || call != want {
+			t.Errorf("the disk reports %#v, want %#v: %v", call, want, err)
+		}
 	}
 }
 

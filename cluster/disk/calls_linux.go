@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -23,8 +24,9 @@ import (
 type calls struct {
 	mu     sync.Mutex
 	trap   cluster.DiskTrap
-	caught *hold          // nil: the trap has caught nothing yet
-	counts map[string]int // by the kind of the call
+	caught *hold            // nil: the trap has caught nothing yet
+	failed cluster.DiskCall // the first call that a trap with Fail has refused
+	counts map[string]int   // by the kind of the call
 }
 
 // hold is a trap that has caught a call.
@@ -46,16 +48,17 @@ func (d *Disk) Trap(t cluster.DiskTrap) {
 	if c.caught != nil {
 		c.caught.release()
 	}
-	c.trap, c.caught = t, nil
+	c.trap, c.caught, c.failed = t, nil, cluster.DiskCall{}
 }
 
-// Held returns the call that the trap has caught, unless it has let the calls go on.
+// Held returns the call that the trap has caught, unless it has let the calls go on, or the first
+// one that it has refused.
 func (d *Disk) Held() cluster.DiskCall {
 	c := &d.calls
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.caught == nil || c.caught.over.Err() != nil {
-		return cluster.DiskCall{}
+		return c.failed
 	}
 	return c.caught.call
 }
@@ -79,7 +82,10 @@ func (d *Disk) call(ctx context.Context, name, file, to string, do func() syscal
 	if call.File == "" || d.changing.Load() {
 		return do()
 	}
-	if h, after := d.calls.arrive(call); h != nil && h.killed(ctx) && !after {
+	switch h, after, fails := d.calls.arrive(call); {
+	case fails:
+		return syscall.EIO
+	case h != nil && h.killed(ctx) && !after:
 		return syscall.EINTR
 	}
 	return do()
@@ -94,7 +100,7 @@ func inData(file string) string {
 }
 
 // arrive counts a call, and returns what holds it, or nil. after means that it must take effect.
-func (c *calls) arrive(call cluster.DiskCall) (h *hold, after bool) {
+func (c *calls) arrive(call cluster.DiskCall) (h *hold, after, fails bool) {
 	kind := call.Name + " " + logline.Glob(call.File)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -106,19 +112,26 @@ func (c *calls) arrive(call cluster.DiskCall) (h *hold, after bool) {
 	}
 	t := c.trap
 	if call.Name == cluster.CallWrite && t.Call != call.Name { // it leaves more for a power loss to tear
-		return nil, false
+		return nil, false, false
 	}
 	if c.caught != nil || t.Call != call.Name ||
 		t.Files != "" && !matches(t.Files, call.File) && (call.To == "" || !matches(t.Files, call.To)) {
-		return c.caught, false
+		return c.caught, false, false
 	}
 	if t.Skip > 0 {
 		c.trap.Skip--
-		return nil, false
+		return nil, false, false
+	}
+	if t.Fail > 0 {
+		if fails = c.failed.Failed < t.Fail; fails {
+			c.failed = cmp.Or(c.failed, call)
+			c.failed.Failed++
+		}
+		return nil, false, fails
 	}
 	c.caught = &hold{call: call}
 	c.caught.over, c.caught.release = context.WithTimeout(context.Background(), cluster.LongestHold)
-	return c.caught, t.After
+	return c.caught, t.After, false
 }
 
 // matches reports whether the end of a path fits a pattern.

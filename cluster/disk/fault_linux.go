@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -36,16 +37,21 @@ func (d *Disk) refuses(needs need) syscall.Errno {
 
 // sync executes an fsync. If it fails, the next one does not save the same data, as on Linux: the
 // kernel forgets which of them never reached the disk.
-func (d *Disk) sync(n *node, f fusefs.FileHandle) syscall.Errno {
-	time.Sleep(d.fault.Load().Slow)
-	if errno := d.refuses(0); errno != 0 {
+func (d *Disk) sync(ctx context.Context, n *node, f fusefs.FileHandle) syscall.Errno {
+	errno := d.call(ctx, cluster.CallFsync, n.Path(nil), "", func() syscall.Errno {
+		time.Sleep(d.fault.Load().Slow)
+		errno := d.refuses(0)
+		if errno == 0 {
+			d.save(n, f)
+		}
+		return errno
+	})
+	if errno == syscall.EIO {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		delete(d.dirty, n.StableAttr().Ino)
-		return errno
 	}
-	d.save(n, f)
-	return 0
+	return errno
 }
 
 // Test writes and fsyncs a file beside the data, and removes it.

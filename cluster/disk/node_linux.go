@@ -237,7 +237,7 @@ func (n *node) Tmpfile(
 
 // Fsync implements fs.NodeFsyncer, for files and directories.
 func (n *node) Fsync(ctx context.Context, f fusefs.FileHandle, _ uint32) syscall.Errno {
-	return n.disk.call(ctx, cluster.CallFsync, n.Path(nil), "", func() syscall.Errno { return n.disk.sync(n, f) })
+	return n.disk.sync(ctx, n, f)
 }
 
 // OpendirHandle implements fs.NodeOpendirHandler. It hides the handle's Fsyncdir, which go-fuse

@@ -68,6 +68,8 @@ nemesis:
       - {until: leader, within: 2m}
       - {broken-disk: leader, for: 300ms}
       - {until: leader, within: 2m}
+      - {disk-error: {at: leader, call: fsync}}
+      - {until: leader, within: 2m}
       - {power-loss: leader, for: 300ms}
       - {until: leader, within: 2m}
       - {until: {before: fsync, at: followers}, within: 2m, name: syncing}

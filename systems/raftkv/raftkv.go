@@ -80,7 +80,7 @@ func Defects() []string {
 		"change-before-term-commit", "check-quorum-as-lease", "commit-old-term",
 		"corrupt-tail-keeps-voting", "counts-learners", "dedup-in-memory", "deposed-stops-applying",
 		"fail-but-commits",
-		"follower-commit-uncapped", "half-is-majority", "lease-from-ack-time",
+		"follower-commit-uncapped", "half-is-majority", "ignores-write-errors", "lease-from-ack-time",
 		"lease-survives-transfer", "lease-wall-clock", "never-fsyncs", "no-dedup", "prevote-no-recency",
 		"promotion-not-saved", "quorum-of-first-members",
 		"read-index-ctx-reused", "read-index-no-noop", "reads-local", "refused-txn-keeps-writes",

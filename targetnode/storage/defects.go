@@ -5,6 +5,7 @@ import "schism/targetnode/defect"
 // Defects are the known bugs of the log. The zero value is correct.
 type Defects struct {
 	CorruptTailKeepsVoting bool
+	IgnoresWriteErrors     bool
 	NeverFsyncs            bool
 }
 
@@ -20,6 +21,14 @@ func KnownDefects() []defect.Of[Defects] {
 			Seen:  "lost-write once the disk of a node returns corrupt data",
 			Shown: "configs/zoo/corrupt-tail-keeps-voting.yaml",
 			Field: func(d *Defects) *bool { return &d.CorruptTailKeepsVoting },
+		},
+		{
+			Name:   "ignores-write-errors",
+			About:  "a write to the log that fails counts as done, so the node acknowledges entries that it has not stored",
+			Origin: "Ganesan et al., Redundancy Does Not Imply Fault Tolerance (FAST 2017): errors of writes are ignored",
+			Seen:   "crashed-node at the next start, because the log has a hole",
+			Shown:  "configs/zoo/ignores-write-errors.yaml",
+			Field:  func(d *Defects) *bool { return &d.IgnoresWriteErrors },
 		},
 		{
 			Name:   "never-fsyncs",
@@ -46,3 +55,19 @@ type unsynced struct{ File }
 func neverSynced(f File, err error) (File, error) { return unsynced{f}, err }
 
 func (unsynced) Sync() error { return nil }
+
+// careless is a file system on which every write seems to succeed.
+type careless struct{ FS }
+
+func (c careless) Create(name string) (File, error) { return neverChecked(c.FS.Create(name)) }
+
+func (c careless) Open(name string) (File, error) { return neverChecked(c.FS.Open(name)) }
+
+type unchecked struct{ File }
+
+func neverChecked(f File, err error) (File, error) { return unchecked{f}, err }
+
+func (u unchecked) WriteAt(b []byte, offset int64) (int, error) {
+	_, _ = u.File.WriteAt(b, offset)
+	return len(b), nil
+}

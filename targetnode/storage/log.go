@@ -73,6 +73,9 @@ type segment struct {
 // Open removes a torn record at the end, because no other node relied on it. Any other damage is a
 // *DamageError.
 func Open(fsys FS, dir string, opts Options) (*Log, Recovered, error) {
+	if opts.Defects.IgnoresWriteErrors {
+		fsys = careless{fsys}
+	}
 	if opts.Defects.NeverFsyncs {
 		fsys = forgetful{fsys}
 	}

@@ -136,7 +136,8 @@ func (s *Service) noteAway(f history.Fault) {
 			s.away[node] = s.away[node] || peers[node] != link[1-i]
 		}
 	}
-	for _, node := range f.Effects.Any(history.Down, history.Restarted, history.Paused, history.DiskFailed) {
+	for _, node := range f.Effects.Any(history.Down, history.Restarted, history.Paused, history.DiskFailed,
+		history.DiskError) {
 		s.away[node] = true
 	}
 	for _, node := range f.Effects[history.Joined] {

@@ -1,0 +1,188 @@
+package nemesis
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"schism/clock"
+	"schism/cluster"
+	"schism/configs/strictyaml"
+	"schism/history"
+	"schism/internal/nodeset"
+)
+
+// DiskError makes a few calls to the disks of nodes fail with an I/O error. Unlike BrokenDisk, it
+// restarts only the nodes that exit.
+type DiskError struct {
+	At    Group  `yaml:"at"`
+	Call  string `yaml:"call,omitempty"`  // "": write
+	Files string `yaml:"files,omitempty"` // as in Moment
+	Hit   int    `yaml:"hit,omitempty"`   // as in Moment
+	Times int    `yaml:"times,omitempty"` // how many such calls of each node fail; 0: one
+}
+
+func (f *DiskError) Kind() string              { return "disk-error" }
+func (f *DiskError) String() string            { return "disk-error: " + inOneLine(f) }
+func (f *DiskError) MarshalYAML() (any, error) { return flowFields(*f) }
+
+// OnDisk marks a fault that needs disks that can fail.
+func (f *DiskError) OnDisk() {}
+
+// Choices lists the calls, for the schema.
+func (*DiskError) Choices() map[string][]string { return map[string][]string{"call": diskCalls()} }
+
+// Check reports missing nodes, and calls that no disk gets.
+func (f *DiskError) Check(nodes []string, d *strictyaml.Document) {
+	const example = "write disk-error: {at: leader, call: fsync, times: 1}"
+	if len(f.At) == 0 {
+		d.Errorf(example, []any{f}, "disk-error needs at")
+	}
+	for _, n := range []*int{&f.Hit, &f.Times} {
+		if d.Has(n) && *n < 1 {
+			d.Errorf(example, []any{n}, "hit and times must be 1 or more, found %d", *n)
+		}
+	}
+	checkCall(cmp.Or(f.Call, cluster.CallWrite), []any{&f.Call}, &f.Files, d)
+	f.At.check(nodes, d)
+}
+
+// Aim chooses the nodes.
+func (f *DiskError) Aim(ctx context.Context, pick *Picker) (Strike, error) {
+	chosen, err := pick.victims(ctx, f.At)
+	what := cluster.DiskTrap{Call: cmp.Or(f.Call, cluster.CallWrite), Files: f.Files, Skip: max(0, f.Hit-1),
+		Fail: max(1, f.Times)}
+	return &diskErrors{victims: chosen, what: what, failed: make(map[string]cluster.DiskCall)}, err
+}
+
+// callBound is how long a disk error waits at its end for the first call that fails.
+const callBound = 5 * time.Second
+
+// diskErrors is the strike of DiskError.
+type diskErrors struct {
+	victims
+	what   cluster.DiskTrap
+	held   []string // the nodes that it holds down
+	exited []string // those that it found stopped at its end
+
+	mu     sync.Mutex
+	traps  []*trap
+	failed map[string]cluster.DiskCall // by node, as far as the disks have reported it
+}
+
+func (s *diskErrors) Describe() history.Fault {
+	about := s.struckBy(history.DiskError)
+	about.What += ", for " + count(s.what.Fail, s.what.Call)
+	return about
+}
+
+// Latent marks it as a fault that is only measured at its end, when a node has made the call.
+func (s *diskErrors) Latent() {}
+
+func (s *diskErrors) Before(context.Context, *Env) error { return nil }
+
+// Apply keeps other faults from starting the nodes, because the start could meet the error.
+func (s *diskErrors) Apply(ctx context.Context, e *Env) error {
+	s.held = s.nodes
+	e.down.add(s.held, +1)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, node := range s.nodes {
+		e.erring.LoadOrStore(node, s)
+		t, err := e.setTrap(ctx, node, s.what)
+		if err != nil {
+			return err
+		}
+		s.traps = append(s.traps, t)
+	}
+	return nil
+}
+
+// struck asks the disks, and returns the nodes at which a call has failed. With last, it then ends
+// the traps.
+func (s *diskErrors) struck(ctx context.Context, last bool) (nodes []string, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, t := range s.traps {
+		call, failure := t.caught(ctx)
+		if err = errors.Join(err, failure); call.Failed > 0 {
+			s.failed[t.node] = call
+		}
+		if last {
+			err = errors.Join(err, t.close(ctx))
+		}
+	}
+	if last {
+		s.traps = nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.nodes), func(n string) bool { return s.failed[n].Failed == 0 }), err
+}
+
+// Bites waits until a call has failed at one of the nodes.
+func (s *diskErrors) Bites(ctx context.Context, _ *Env) (bool, string, error) {
+	for began := clock.Now(ctx); clock.Since(ctx, began) < callBound && ctx.Err() == nil; clock.Sleep(ctx, gonePoll) {
+		if nodes, err := s.struck(ctx, false); err != nil || len(nodes) > 0 {
+			return err == nil, s.failures(), err
+		}
+	}
+	return false, fmt.Sprintf("%s made no such %s", strings.Join(s.nodes, ", "), s.what.Call), nil
+}
+
+func (s *diskErrors) failures() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var words []string
+	for _, node := range s.nodes {
+		if call := s.failed[node]; call.Failed > 0 {
+			words = append(words, fmt.Sprintf("%s got %s, from the %s", node, count(call.Failed, "I/O error"), call))
+		} else {
+			words = append(words, node+" made no such call")
+		}
+	}
+	return strings.Join(words, "; ")
+}
+
+// Undo gives the nodes time to exit because of their errors, and starts those that are stopped.
+func (s *diskErrors) Undo(ctx context.Context, e *Env) error {
+	struck, err := s.struck(ctx, true)
+	if len(struck) > 0 { // even if they have stopped: a restart could hide an exit that is not yet recorded
+		clock.Sleep(ctx, min(max(time.Second, e.Election), callBound))
+	}
+	defer func() {
+		for _, node := range s.held {
+			e.erring.CompareAndDelete(node, s)
+		}
+	}()
+	return errors.Join(err, e.down.change(s.held, -1, func(_, free []string) (err error) {
+		if s.exited, err = where(ctx, free, e.running, false); err != nil {
+			return err
+		}
+		return nodeset.Each(s.exited, func(node string) error { return e.restart(ctx, node) })
+	}))
+}
+
+// Gone checks that the nodes that had stopped run again.
+func (s *diskErrors) Gone(ctx context.Context, e *Env) (bool, string, error) {
+	if len(s.exited) == 0 {
+		return true, s.failures() + "; no node needed a restart", nil
+	}
+	gone, seen, err := (&killNodes{victims{nodes: s.exited}}).Gone(ctx, e)
+	return gone, fmt.Sprintf("%s; %s had stopped, %s", s.failures(), strings.Join(s.exited, ", "), seen), err
+}
+
+// metDiskError reports whether a disk error that is not over has made a call of the node fail.
+func (e *Env) metDiskError(node string) bool {
+	s, ok := e.erring.Load(node)
+	if !ok {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), applyBound)
+	defer cancel()
+	struck, _ := s.(*diskErrors).struck(ctx, false) // a disk that does not answer excuses nothing
+	return slices.Contains(struck, node)
+}

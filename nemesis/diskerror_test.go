@@ -1,0 +1,87 @@
+package nemesis
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/cluster"
+)
+
+// erringWorld is a world in which only n1 makes calls to its disk, from a time on.
+type erringWorld struct {
+	*world
+	cluster.DiskCalls
+	calls time.Duration
+	traps map[string]cluster.DiskTrap
+}
+
+func (w *erringWorld) TrapDiskCall(_ context.Context, node string, t cluster.DiskTrap) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.traps[node] = t
+	return nil
+}
+
+func (w *erringWorld) HeldDiskCall(_ context.Context, node string) (call cluster.DiskCall, err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if t := w.traps[node]; node == "n1" && time.Since(w.began) >= w.calls {
+		call = cluster.DiskCall{Name: t.Call, File: "log", Failed: t.Fail}
+	}
+	return call, nil
+}
+
+func TestDiskError(t *testing.T) {
+	const never = time.Hour
+	for name, c := range map[string]struct {
+		calls, exits time.Duration
+		proof        string
+		restarted    bool
+	}{
+		"it is outlived":      {2 * time.Second, never, "proof=true", false},
+		"the node exits":      {2 * time.Second, 2500 * time.Millisecond, "proof=true", true},
+		"there is no call":    {never, never, "proof=false", false},
+		"the call comes late": {5 * time.Second, never, "proof=true", false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := &erringWorld{world: newWorld(), calls: c.calls, traps: map[string]cluster.DiskTrap{}}
+			env := &Env{Cluster: w}
+			mayExit := func(at time.Duration, n1 bool) *time.Timer {
+				return time.AfterFunc(at, func() {
+					if env.BadDisk("n1") != n1 || env.BadDisk("n3") {
+						t.Errorf("%s: at %v, n1 may exit: %t, and n3: %t", name, at, env.BadDisk("n1"), env.BadDisk("n3"))
+					}
+				})
+			}
+			defer mayExit(c.calls-time.Millisecond, false).Stop()
+			defer mayExit(c.calls+900*time.Millisecond, true).Stop()
+			defer time.AfterFunc(c.exits, func() { _ = w.KillNode(t.Context(), "n1") }).Stop()
+			rec := playIn(t.Context(), t, env, fixedLeader("n2"), "nemesis: [{at: 1s, disk-error: {at: [n1, n3]}}]")
+			if got := rec.lives()[1]; !slices.Equal(got, []string{"start", "active", c.proof, "end", "healed=true"}) {
+				t.Errorf("%s: %v", name, got)
+			}
+			if env.Restarted("n1") != c.restarted || env.Restarted("n3") || !w.runs("n1") {
+				t.Errorf("%s: n1 was restarted: %t; kills: %v", name, env.Restarted("n1"), w.kills)
+			}
+			if env.BadDisk("n1") || env.KeepsDown("n1") || w.traps["n1"] != (cluster.DiskTrap{}) {
+				t.Errorf("%s: the fault has stayed: %v", name, w.traps)
+			}
+		})
+	}
+}
+
+func TestDiskError_Mistakes(t *testing.T) {
+	for fields, want := range map[string]string{
+		"call: fsync": "needs at", "at: n1, call: read": "unknown call", "at: n1, times: 0": "must be 1 or more",
+		"at: n1, files: /log": "not a pattern",
+	} {
+		_, err := parse(t, "nemesis: [{at: 1s, disk-error: {"+fields+"}}]")
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", fields, err, want)
+		}
+	}
+}
