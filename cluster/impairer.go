@@ -17,6 +17,29 @@ type Impairment struct {
 	// Corrupt is the share of the packets in which one bit changes, from 0 to 1. Their checksums are
 	// right, so programs get the damaged data.
 	Corrupt float64
+	// Hold is a number of TCP connections that existed before this impairment: the first ones to send
+	// data. All that they send arrives only when it ends, in order. Other connections are not
+	// affected. It needs a HoldCounter.
+	Hold int
+}
+
+// HoldCounter is an optional interface of a Cluster whose links can have Impairment.Hold.
+type HoldCounter interface {
+	// CountHeld describes the current hold of each link, or its last one.
+	CountHeld(ctx context.Context) (map[Link]Held, error)
+}
+
+// Held counts the connections whose data a link has held back.
+type Held struct {
+	Connections int `json:"connections"`
+	Overtaken   int `json:"overtaken"` // later data of another connection arrived during the hold
+	Delivered   int `json:"delivered"` // the receiver got the data after the hold
+	Closed      int `json:"closed"`    // the receiver had closed the connection by then
+}
+
+// Plus returns the sum of both counts.
+func (h Held) Plus(i Held) Held {
+	return Held{h.Connections + i.Connections, h.Overtaken + i.Overtaken, h.Delivered + i.Delivered, h.Closed + i.Closed}
 }
 
 // Impairer makes links worse without cutting them.

@@ -147,6 +147,8 @@ func Kinds() []Kind {
 			decodeNodes[HoldElections]("hold-elections"), Form{}, Traits{}},
 		{"kill", "kill nodes with SIGKILL, and restart them with their data when the fault ends",
 			decodeNodes[Kill]("kill"), Form{StopsNodes, 4, "$nodes"}, Traits{}},
+		{"late-data", "hold back what open connections send, while new ones pass it: {links: leader->one-follower}",
+			decodeFields[LateData], Form{StrainsLinks, 0, "{links: $nodes->rest}"}, Traits{}},
 		{"load", "change the total operation rate of the clients: 0/s",
 			decodeLoad, Form{StrainsNodes, 2, "$(0/s|4/s|2k/s)"}, Traits{Incidental: true}},
 		{"loss", "make links lose some of their packets: {of: 30%, links: leader<->rest}",

@@ -100,6 +100,7 @@ func cases() []testCase {
 		{"loss", harmed("loss", cluster.Impairment{Loss: 0.3})},
 		{"wrong wall clock", wrongClock},
 		{"delay", delay},
+		{"late data", lateData},
 		{"corrupt", harmed("corrupt", cluster.Impairment{Corrupt: 0.3})},
 	}
 }

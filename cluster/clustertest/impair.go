@@ -65,6 +65,46 @@ func delay(t *testing.T, b *bench) {
 	b.wantDelay(t, "healed", n1n2, 0, by-jitter)
 }
 
+// lateData checks that a new connection passes the data of old ones, which then arrives if the
+// receiver is still there, even though its sender has closed the connection.
+func lateData(t *testing.T, b *bench) {
+	counter, ok := b.Cluster.(cluster.HoldCounter)
+	if !ok {
+		t.Skip("the runtime cannot hold data back")
+	}
+	wantHeld := func(want cluster.Held) {
+		t.Helper()
+		Eventually(t, fmt.Sprintf("the counts are %+v", want), patience, func() (bool, string) {
+			held, err := counter.CountHeld(t.Context())
+			return held[n1n2] == want, fmt.Sprintf("%+v %v", held, err)
+		})
+	}
+	const lines = 3
+	for _, id := range []string{"old", "closed", "third"} {
+		b.n1.Open(t, "n2", id)
+	}
+	b.impair(t, map[cluster.Link]cluster.Impairment{n1n2: {Hold: 2}})
+	b.n1.Push(t, "old", lines)
+	b.n1.Push(t, "closed", lines)
+	wantHeld(cluster.Held{Connections: 2})
+	b.n1.Hang(t, "old")
+	b.n2.Hang(t, "closed")
+	b.n1.Open(t, "n2", "new")
+	for _, id := range []string{"new", "third"} {
+		b.n1.Push(t, id, lines)
+		b.n2.awaitReceived(t, id, lines, resume)
+	}
+	if s := b.n2.Stream(t, "old"); s.Received > 0 || s.Ended != "" {
+		t.Errorf("the old connection was not held back: %+v", s)
+	}
+	b.impair(t, nil)
+	Eventually(t, "the old data arrives", resume, func() (bool, string) {
+		s := b.n2.Stream(t, "old")
+		return s.Received == lines, fmt.Sprintf("%+v", s)
+	})
+	wantHeld(cluster.Held{Connections: 2, Overtaken: 2, Delivered: 1, Closed: 1})
+}
+
 // wantDelay fails unless all messages arrive, and the fastest of them takes between least and most.
 func (b *bench) wantDelay(t *testing.T, when string, link cluster.Link, least, most time.Duration) {
 	t.Helper()

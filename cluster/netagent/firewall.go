@@ -31,7 +31,7 @@ type iptables struct {
 	past   map[netip.Addr]uint64
 	active bool // the chain has rules
 	// hold delays or damages the packets in these queues, and releases those in others.
-	hold func(map[uint16]Impairment) error
+	hold func(map[uint16]lane) error
 
 	blocked  []netip.Addr
 	impaired map[netip.Addr]Impairment
@@ -39,7 +39,7 @@ type iptables struct {
 
 // openFirewall creates the chain, and makes it the first rule of INPUT.
 func openFirewall(
-	run func(stdin, name string, args ...string) (string, error), hold func(map[uint16]Impairment) error,
+	run func(stdin, name string, args ...string) (string, error), hold func(map[uint16]lane) error,
 ) (*iptables, error) {
 	f := &iptables{run: run, hold: hold, past: make(map[netip.Addr]uint64)}
 	saved, err := f.run("", "iptables-save", "-t", "filter")
@@ -138,7 +138,7 @@ func (f *iptables) rules() ([]string, error) {
 }
 
 // queued reports whether packets have to pass a queue, because iptables alone cannot do this.
-func (i Impairment) queued() bool { return i.Delay > 0 || i.Corrupt > 0 }
+func (i Impairment) queued() bool { return i.Delay > 0 || i.Corrupt > 0 || i.Hold > 0 }
 
 // released marks packets that a queue has returned.
 const released = 0x5c
@@ -147,12 +147,18 @@ const released = 0x5c
 // namespace hardly uses such a number.
 const firstQueue = 0x5c00
 
+// lane is what happens in the queue for one source. Its number changes with the other sources.
+type lane struct {
+	Impairment
+	source netip.Addr
+}
+
 // queuesOf returns what happens in the queue of each address whose packets must pass one.
-func queuesOf(impaired map[netip.Addr]Impairment) map[uint16]Impairment {
-	all := make(map[uint16]Impairment)
+func queuesOf(impaired map[netip.Addr]Impairment) map[uint16]lane {
+	all := make(map[uint16]lane)
 	for n, source := range slices.SortedFunc(maps.Keys(impaired), netip.Addr.Compare) {
 		if i := impaired[source]; i.queued() {
-			all[uint16(firstQueue+n)] = i
+			all[uint16(firstQueue+n)] = lane{i, source}
 		}
 	}
 	return all

@@ -15,10 +15,10 @@ import (
 type recorded struct {
 	saved    string
 	restored []string
-	held     map[uint16]Impairment
+	held     map[uint16]lane
 }
 
-func (r *recorded) hold(how map[uint16]Impairment) error {
+func (r *recorded) hold(how map[uint16]lane) error {
 	r.held = how
 	return nil
 }
@@ -174,7 +174,7 @@ func TestFirewall_Queues(t *testing.T) {
 	if got := r.restored[len(r.restored)-1]; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
-	if want := map[uint16]Impairment{23553: late}; !reflect.DeepEqual(r.held, want) {
+	if want := map[uint16]lane{23553: {late, third}}; !reflect.DeepEqual(r.held, want) {
 		t.Errorf("held %v, want %v", r.held, want)
 	}
 }

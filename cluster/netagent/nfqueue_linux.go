@@ -61,10 +61,10 @@ func (q *queue) send(kind, flags, number uint16, attributes ...[]byte) error {
 }
 
 // configure opens a queue, or changes it. The kernel sends the content of packets only where it may
-// change.
+// change, or where their connection matters.
 func (q *queue) configure(n uint16, i Impairment) error {
 	mode := byte(copyMeta)
-	if i.Corrupt > 0 {
+	if i.Corrupt > 0 || i.Hold > 0 {
 		mode = copyPacket
 	}
 	err := q.send(messageConfig, 0, n, attribute(configCommand, []byte{commandBind, 0, 0, unix.AF_INET}))

@@ -30,7 +30,7 @@ type nfTables struct {
 	lease  *nftables.Set
 	term   time.Duration // of the lease; 0: it never ends
 	// hold delays or damages the packets in these queues, and releases those in others.
-	hold func(map[uint16]Impairment) error
+	hold func(map[uint16]lane) error
 
 	signers  []netip.Addr // of all nodes: see sign
 	blocked  []netip.Addr
@@ -46,7 +46,7 @@ func ownTable() *nftables.Table {
 	return &nftables.Table{Family: nftables.TableFamilyINet, Name: "schism"}
 }
 
-func openTables(hold func(map[uint16]Impairment) error) (*nfTables, error) {
+func openTables(hold func(map[uint16]lane) error) (*nfTables, error) {
 	conn, err := nftables.New()
 	if err != nil {
 		return nil, err

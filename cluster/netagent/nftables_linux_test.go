@@ -27,8 +27,8 @@ func ownNetwork(t *testing.T) {
 // TestTables sends datagrams that all come from one address.
 func TestTables(t *testing.T) {
 	ownNetwork(t)
-	held := make(map[uint16]Impairment)
-	f, err := openTables(func(queues map[uint16]Impairment) error { held = queues; return nil })
+	held := make(map[uint16]lane)
+	f, err := openTables(func(queues map[uint16]lane) error { held = queues; return nil })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -119,14 +119,15 @@ func (p Pod) open() (*agent, error) {
 			others = append(others, pid)
 		}
 	}
-	firewall, err := openTables(new(queue).set)
+	q := new(queue)
+	firewall, err := openTables(q.set)
 	if err != nil {
 		return nil, err
 	}
 	members := &podMembers{uid: p.UID, others: others, foreign: make(map[int]*sightings)}
 	processes := &cgroupProcesses{proc: "/proc", belongs: members.belongs}
 	a := &agent{firewall: firewall, processes: processes, clocks: &wallclock.Clocks{List: processes.started}}
-	a.mountDisk = p.mountDisk
+	a.mountDisk, a.held = p.mountDisk, q.countHeld
 	a.pod = &podNode{Pod: p, cgroupProcesses: processes, firewall: firewall, record: filepath.Join(p.Records, p.UID)}
 	return a, nil
 }

@@ -43,6 +43,8 @@ const (
 	Sign Action = "sign"
 	// Count asks how many packets were dropped so far: Message.Dropped.
 	Count Action = "count"
+	// CountHeld asks what the last Impairment.Hold of each address has done: Message.Held.
+	CountHeld Action = "count-held"
 	// Meter counts the bytes that arrive in the time Request.During: Message.Received. Later requests
 	// do not wait for its answer.
 	Meter Action = "meter"
@@ -127,6 +129,7 @@ type Impairment struct {
 	Delay   time.Duration `json:"delay_ns,omitempty"`
 	Jitter  time.Duration `json:"jitter_ns,omitempty"`
 	Corrupt float64       `json:"corrupt,omitempty"` // the share in which a bit changes
+	Hold    int           `json:"hold,omitempty"`    // as in cluster.Impairment
 }
 
 // Probe asks the agent to send datagrams to other agents. These report directly to schism what
@@ -170,11 +173,12 @@ type Message struct {
 	Error string `json:"error,omitempty"` // for people; empty: success
 	Event Event  `json:"event,omitempty"`
 
-	Port    uint16                `json:"port,omitempty"`
-	Nonce   string                `json:"nonce,omitempty"`
-	From    string                `json:"from,omitempty"`
-	Undone  *Undone               `json:"undone,omitempty"`
-	Dropped map[netip.Addr]uint64 `json:"dropped,omitempty"` // number of packets since the agent started
+	Port    uint16                      `json:"port,omitempty"`
+	Nonce   string                      `json:"nonce,omitempty"`
+	From    string                      `json:"from,omitempty"`
+	Undone  *Undone                     `json:"undone,omitempty"`
+	Dropped map[netip.Addr]uint64       `json:"dropped,omitempty"` // number of packets since the agent started
+	Held    map[netip.Addr]cluster.Held `json:"held,omitempty"`
 	// Received are the bytes of data that Meter has counted, by their source.
 	Received map[netip.Addr]uint64 `json:"received,omitempty"`
 	// Came are the datagrams of a tallied probe that arrived unchanged, by sender.

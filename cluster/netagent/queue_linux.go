@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/netip"
 	"runtime"
 	"sync"
 	"time"
@@ -20,8 +21,9 @@ type queue struct {
 	socket int
 
 	mu      sync.Mutex
-	how     map[uint16]Impairment // by queue; nil: the kernel's queues are not open yet
-	changed bool                  // how has changed since the last release
+	how     map[uint16]lane      // by queue; nil: the kernel's queues are not open yet
+	changed bool                 // how has changed since the last release
+	holds   map[netip.Addr]*hold // the last one of each source
 }
 
 const (
@@ -35,7 +37,7 @@ const (
 
 // set makes these the only queues that delay or damage packets. It opens the kernel's queues when
 // it needs the first one.
-func (q *queue) set(how map[uint16]Impairment) error {
+func (q *queue) set(how map[uint16]lane) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.how == nil && len(how) == 0 {
@@ -48,12 +50,11 @@ func (q *queue) set(how map[uint16]Impairment) error {
 		go q.serve()
 	}
 	q.how, q.changed = how, true
-	for number, i := range how {
-		if err := q.configure(number, i); err != nil {
-			return err
-		}
+	err := q.setHolds()
+	for number, l := range how {
+		err = errors.Join(err, q.configure(number, l.Impairment))
 	}
-	return nil
+	return err
 }
 
 func (q *queue) open() (err error) {
@@ -94,11 +95,15 @@ func (q *queue) serve() {
 	}
 }
 
-// take damages a packet, and chooses when it returns.
+// take damages a packet, and chooses when it returns, unless a hold keeps it.
 func (q *queue) take(held *packets, p packet) {
 	q.mu.Lock()
 	i := q.how[p.queue]
+	kept := i.Hold > 0 && q.holds[i.source].keeps(p)
 	q.mu.Unlock()
+	if kept {
+		return
+	}
 	if i.Corrupt > 0 && rand.Float64() < i.Corrupt && changeBit(p.payload) {
 		p.payload = append([]byte(nil), p.payload...)
 	} else {

@@ -33,12 +33,13 @@ func Run(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer) error {
 // thread. The goroutine must be locked to it. This agent has no dead-man's switch, because its
 // namespace and the node end with schism.
 func RunOnThread(ctx context.Context, stdin io.Reader, stdout, stderr io.Writer) error {
-	firewall, err := openTables(new(queue).set)
+	q := new(queue)
+	firewall, err := openTables(q.set)
 	if err != nil {
 		return tellFailure(stdout, err)
 	}
 	firewall.term = 0
-	return (&agent{firewall: firewall, ticks: make(chan time.Time)}).serve(ctx, stdin, stdout, stderr)
+	return (&agent{firewall: firewall, held: q.countHeld, ticks: make(chan time.Time)}).serve(ctx, stdin, stdout, stderr)
 }
 
 func tellFailure(stdout io.Writer, err error) error {
@@ -73,7 +74,8 @@ func open() (*agent, error) {
 	if err != nil {
 		return nil, err
 	}
-	firewall, err := openFirewall(runCommand, new(queue).set)
+	q := new(queue)
+	firewall, err := openFirewall(runCommand, q.set)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +86,7 @@ func open() (*agent, error) {
 	if err := closeIPv6(runCommand, addresses); err != nil {
 		return nil, err
 	}
-	return &agent{firewall: firewall, processes: processes, mountDisk: mountDisk,
+	return &agent{firewall: firewall, held: q.countHeld, processes: processes, mountDisk: mountDisk,
 		clocks: &wallclock.Clocks{List: processes.started}}, nil
 }
 

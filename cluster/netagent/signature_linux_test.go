@@ -29,7 +29,7 @@ func TestSign(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	f, err := openTables(func(map[uint16]Impairment) error { return nil })
+	f, err := openTables(func(map[uint16]lane) error { return nil })
 	must(err)
 	must(f.sign([]netip.Addr{primary, standby, third}))
 	server, err := net.Listen("tcp", primary.String()+":7001")

@@ -17,7 +17,8 @@ type gate struct {
 	throttle *throttle
 	lag      *lag
 	noise    noise
-	sent     atomic.Uint64 // bytes of the node, without probes
+	hold     atomic.Pointer[hold] // the last one; nil: there was none
+	sent     atomic.Uint64        // bytes of the node, without probes
 }
 
 // crossing is an operation that passes gates, one at a time. It may block inside a gate, for

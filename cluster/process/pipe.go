@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"schism/internal/tcprelay"
@@ -20,10 +21,15 @@ type pipe struct {
 	line     *line  // nil: the link has had no delay so far
 	usage    *usage // nil: it carries a probe
 	clean    int    // the noise of the link leaves so many bytes at the beginning
+
+	born  time.Time
+	twin  *pipe       // the other direction
+	late  atomic.Bool // a hold keeps its data
+	ended atomic.Bool // src has closed the connection
 }
 
 func newPipe(src, dst *net.TCPConn, gate, back *gate, done <-chan struct{}) *pipe {
-	return &pipe{src: src, dst: dst, gate: gate, back: back, done: done,
+	return &pipe{src: src, dst: dst, gate: gate, back: back, done: done, born: time.Now(),
 		writing: &crossing{interrupt: func() { _ = dst.SetWriteDeadline(past) }}}
 }
 
@@ -41,12 +47,16 @@ func (p *pipe) run(buf []byte, n int) {
 		clean := min(p.clean, len(b))
 		p.clean -= clean
 		p.gate.noise.spoil(b[clean:])
+		if h := p.gate.hold.Load(); h != nil && p.usage != nil && len(b) > 0 && h.keeps(p) {
+			return p.passLate(h, b)
+		}
 		return p.pass(b, p.deliver)
 	}
 	if !send(buf[:n]) {
 		return
 	}
 	if end := tcprelay.Copy(p.dst, p.src, buf, send); end != nil {
+		p.ended.Store(true)
 		p.pass(nil, p.end(end))
 	}
 }
@@ -58,7 +68,9 @@ func (p *pipe) deliver(b []byte) bool {
 	if p.write(b) == nil {
 		return true
 	}
-	p.back.pass(p.done, instant(), func() { tcprelay.Reset(p.src) })
+	if !p.twin.late.Load() { // else the reset would overtake that data; the relay closes src after it
+		p.back.pass(p.done, instant(), func() { tcprelay.Reset(p.src) })
+	}
 	return false
 }
 

@@ -96,6 +96,7 @@ func (p *proxy) relay(near *net.TCPConn) {
 	}
 	back := newPipe(far, near, p.back, p.forth, p.life.Done())
 	forth.usage, back.usage = usage, usage
+	forth.twin, back.twin = back, forth
 	var both sync.WaitGroup
 	both.Go(func() { forth.run(buf, held) })
 	if !probe { // a probe needs no answer, and must not wait until the way back is healed

@@ -39,6 +39,8 @@ nemesis:
       - {until: leader, within: 2m}
       - {delay: {by: 200ms, jitter: 20ms, links: leader<->rest}, for: 300ms}
       - {until: leader, within: 2m}
+      - {late-data: {links: leader->rest}, for: 1s}
+      - {until: leader, within: 2m}
       - {corrupt: {of: 20%, links: leader<->rest}, for: 300ms}
       - {until: leader, within: 2m}
       - {kill: leader, for: 300ms}

@@ -1,0 +1,15 @@
+# Data between the leader and followers is held back until newer data has passed it, and
+# arrives when the leader fails. It shows a late request or answer that undoes newer ones.
+needs: [elections]
+set: {workload: {name: register, mix: {read: 1, write: 2}, write-once: 20%}}
+times: 3
+steps:
+  - late-data: {links: $(leader->minority|leader->minority|minority->leader), connections: $(1|100)}
+    name: late
+    meanwhile:
+      - wait: $($beats(0.75)|$beats(4)|$beats(4)|12s) # many libraries give up on a request after 10 s
+      - partition: [nodes of late, rest] # so the newest entries depend on these followers
+        name: apart
+        meanwhile:
+          - wait: $beats($(1|4|4))
+          - {$(kill|pause): leader, meanwhile: [{end: late}, {end: apart}, {wait: $beats(2.5)}]}
