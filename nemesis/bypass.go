@@ -25,6 +25,19 @@ type bypass struct {
 	begun int    // how many operations the clients had begun at the first proof
 }
 
+// proveLinksUsed is the second proof without a second measurement. It records only a failure.
+func (l *life) proveLinksUsed(ctx context.Context) error {
+	if l.bypass.found {
+		return nil
+	}
+	bites, seen := l.verifyLinksUsed(ctx, "the fault was in place", true)
+	if bites {
+		return nil
+	}
+	l.say("▌ %s has no effect: %s", l.kind, seen)
+	return l.record(history.Info, history.FaultProof, &bites, "at its end: "+seen, nil)
+}
+
 // verifyLinksUsed completes the proof of a fault of links. The probes have shown what schism did to
 // the links, but not that the nodes use them.
 func (l *life) verifyLinksUsed(ctx context.Context, probes string, atEnd bool) (bites bool, seen string) {

@@ -53,7 +53,7 @@ func (p *Picker) withClients(
 // cut returns the strike that cuts the links of c.
 func (p *Picker) cut(c *cutLinks) (Strike, error) {
 	return p.withClients(c.links, c.fault, 0, 0, func(links []cluster.Link) Strike {
-		return &cutLinks{fault: c.fault, links: links}
+		return &cutLinks{fault: c.fault, links: links, length: p.length}
 	})
 }
 

@@ -180,16 +180,20 @@ func (f *failDisks) healthy(t cluster.DiskTest) bool {
 
 // testDisks reports whether a small write to each disk ended as wanted.
 func testDisks(ctx context.Context, e *Env, nodes []string, wanted func(cluster.DiskTest) bool) (bool, string, error) {
+	tests := make([]cluster.DiskTest, len(nodes))
+	err := nodeset.Each(nodes, func(node string) (err error) {
+		tests[slices.Index(nodes, node)], err = e.Cluster.TestDisk(ctx, node)
+		return err
+	})
+	if err != nil {
+		return false, "", err
+	}
 	all := true
 	var words []string
-	for _, node := range nodes {
-		seen, err := e.Cluster.TestDisk(ctx, node)
-		if err != nil {
-			return false, "", err
-		}
+	for i, seen := range tests {
 		all = all && wanted(seen)
 		took := fmt.Sprintf("fsync took %v", seen.Took.Round(time.Millisecond))
-		words = append(words, node+": "+cmp.Or(seen.Error, took))
+		words = append(words, nodes[i]+": "+cmp.Or(seen.Error, took))
 	}
 	return all, strings.Join(words, "; "), nil
 }

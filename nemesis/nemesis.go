@@ -150,13 +150,20 @@ func (l *life) run(ctx context.Context) error {
 }
 
 // stay lets the fault last, and then measures it again. If that took no time, a second measurement
-// would show nothing new, and stay skips it.
+// would show nothing new, and stay skips it. So it does if the first one took most of the fault's
+// time, which would else grow by more than half.
 func (l *life) stay(ctx context.Context) error {
 	if w, ok := l.strike.(worker); ok {
 		l.working.Go(func() { w.work(ctx, l.n.Env) })
 		defer l.working.Wait()
 	}
+	_, goes := l.strike.(Course)
+	_, later := l.strike.(Latent)
 	lasted := l.meanwhile != nil
+	if !lasted && !goes && !later && l.step.fixedLength() > 0 && clock.Since(ctx, l.active) > l.step.For/2 {
+		l.last(ctx)
+		return l.proveLinksUsed(ctx)
+	}
 	if lasted {
 		if err := errors.Join(l.meanwhile(ctx), l.proving.Wait()); err != nil || l.over {
 			return err
@@ -164,7 +171,7 @@ func (l *life) stay(ctx context.Context) error {
 	} else {
 		lasted = l.last(ctx)
 	}
-	if _, later := l.strike.(Latent); !lasted && !later {
+	if !lasted && !later {
 		return nil
 	}
 	return l.prove(ctx, "at its end: ")
@@ -242,7 +249,7 @@ func (l *life) aim(ctx context.Context) error {
 
 func (n *Nemesis) picker(step *Step, random *rand.Rand) *Picker {
 	p := NewPicker(n.Env.Cluster.Nodes(), n.Leaders, random)
-	p.steps, p.offers = &n.Env.chosen, n.Env.Offers
+	p.steps, p.offers, p.length = &n.Env.chosen, n.Env.Offers, step.fixedLength()
 	p.within(n.Env.Layout, step)
 	p.prefer(n.Env.roster(), step)
 	return p

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -133,8 +134,17 @@ func between(from, to []string) []cluster.Link {
 
 // cutLinks is the strike of all faults that cut links.
 type cutLinks struct {
-	fault history.Fault
-	links []cluster.Link
+	fault  history.Fault
+	links  []cluster.Link
+	length time.Duration // 0: unknown
+	answer time.Duration // how long the links took to answer before the cut
+}
+
+// silence returns how long the links must be silent. A short cut is probed for as long as it lasts,
+// if answers came much faster than that.
+func (c *cutLinks) silence() time.Duration {
+	const least, margin = 50 * time.Millisecond, 10
+	return min(probeWait, max(cmp.Or(c.length, probeWait), least, margin*c.answer))
 }
 
 func (c *cutLinks) Describe() history.Fault {
@@ -148,10 +158,11 @@ func (c *cutLinks) Describe() history.Fault {
 // Before checks that an answer arrives over every link that is about to be cut: a link that was
 // already silent would seem to prove the cut.
 func (c *cutLinks) Before(ctx context.Context, e *Env) error {
-	silent := e.cuts.free(c.links)
+	silent, began := e.cuts.free(c.links), time.Now()
+	defer func() { c.answer = time.Since(began) }()
 	for range beforeTries {
 		var err error
-		if silent, err = e.probe(ctx, silent, false); err != nil || len(silent) == 0 {
+		if silent, err = e.probe(ctx, silent, false, probeWait); err != nil || len(silent) == 0 {
 			return err
 		}
 	}
@@ -165,7 +176,7 @@ const beforeTries = 4
 func (c *cutLinks) Apply(ctx context.Context, e *Env) error { return e.cut(ctx, c.links, +1) }
 
 func (c *cutLinks) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	open, err := e.probe(ctx, c.links, true)
+	open, err := e.probe(ctx, c.links, true, c.silence())
 	if err != nil {
 		return false, "", err
 	}
@@ -180,7 +191,7 @@ func (c *cutLinks) Undo(ctx context.Context, e *Env) error { return e.cut(ctx, c
 
 func (c *cutLinks) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	free := e.cuts.free(c.links)
-	silent, err := e.probe(ctx, free, false)
+	silent, err := e.probe(ctx, free, false, probeWait)
 	if err != nil {
 		return false, "", err
 	}
@@ -191,8 +202,8 @@ func (c *cutLinks) Gone(ctx context.Context, e *Env) (bool, string, error) {
 }
 
 // probe returns those of the links that are open, or those that are silent.
-func (e *Env) probe(ctx context.Context, links []cluster.Link, open bool) ([]cluster.Link, error) {
-	answered, err := e.Cluster.Probe(ctx, links, probeWait+e.lateness(links, nil))
+func (e *Env) probe(ctx context.Context, links []cluster.Link, open bool, wait time.Duration) ([]cluster.Link, error) {
+	answered, err := e.Cluster.Probe(ctx, links, wait+e.lateness(links, nil))
 	return slices.DeleteFunc(slices.Clone(links), func(l cluster.Link) bool { return answered[l] != open }), err
 }
 

@@ -58,6 +58,14 @@ func length(steps []Step) time.Duration {
 
 func (s Step) length() time.Duration { return plus(s.For, length(s.Meanwhile)) }
 
+// fixedLength is how long a fault lasts, or 0 if a condition or other steps decide that.
+func (s *Step) fixedLength() time.Duration {
+	if s.Until != (Condition{}) {
+		return 0
+	}
+	return s.For
+}
+
 // StartsNodes reports whether a fault that strikes after this time, without needing a leader,
 // starts nodes when it ends. Such a fault also starts nodes that exited by themselves.
 func (s Schedule) StartsNodes(seed uint64, length, after time.Duration) bool {

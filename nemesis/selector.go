@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"gopkg.in/yaml.v3"
 
@@ -195,6 +196,7 @@ type Picker struct {
 	passed []string
 	links  bool
 	layout history.Layout
+	length time.Duration // of the fault; 0: unknown
 	// outsiders are names that stand for themselves, although they are no nodes.
 	outsiders []string
 	leaders   Leadership
