@@ -1,0 +1,16 @@
+programs:
+  oxia: {path: "cmd of github.com/oxia-db/oxia, commit 13900efe"}
+  client: {package: ./_client, modules: [google.golang.org/protobuf@v1.36.12]}
+bugs:
+  marker:
+    signs:
+      - {anomalies: [no-recovery, unavailable, crashed-node], with: [any-power-loss], log: "unknown encoding sort type"}
+  stale-read:
+    signs:
+      - {anomalies: [stale-read], with: [any-network|pause], without: [any-disk]}
+  status-file:
+    signs:
+      - anomalies: [no-recovery, unavailable]
+        with: [kill|restart|rolling-restart]
+        without: [any-disk]
+        log: "data server instance id mismatch"
