@@ -36,7 +36,7 @@ nemesis:
           - {add: n4}
           - {remove: n1}
           - {until: written, within: 30s}
-          - {kill: n2, meanwhile: [{end: behind}, {wait: 22s}]}
+          - {kill: n2, meanwhile: [{wait: 2s}, {end: behind}, {wait: 22s}]} # n4 must not lead by then
 variants:
   anomaly:
     expect: {verdict: invalid, anomalies: [unavailable]}

@@ -7,6 +7,7 @@ cluster:
   runtime: process
   binary: ./kv-1.3.6
   nodes: 3
+  transfer: {http: 'POST /transfer/{{.Member.Name}}/{{.Member.Addr "peer"}}'}
   ports: [client, peer]
   command: >-
     --id {{.Node}} --dir {{.Data}} --client {{.Addr "client"}} --peer {{.Addr "peer"}}
@@ -23,12 +24,7 @@ nemesis:
   - at: 1s
     sequence:
       - {until: written, within: 30s}
-      - kill: one-follower
-        meanwhile:
-          - run: >- # to each other node that does not answer
-              sh -c '{{range .Peers}}curl -s {{.Addr "client"}} ||
-              curl -sX POST {{$.Addr "client"}}/transfer/{{.Name}}/{{.Addr "peer"}}; {{end}}'
-            at: leader
+      - {kill: one-follower, name: away, meanwhile: [{transfer: nodes of away}]}
       - {wait: 15s}
 variants:
   anomaly:
