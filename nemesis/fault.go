@@ -155,7 +155,7 @@ func Kinds() []Kind {
 			decodeFields[Loss], Form{StrainsLinks, 1, "{of: $(10%|30%|60%), links: " + links + "}"},
 			Traits{Like: "partition"}},
 		{"maintain", "let nodes do a task of cluster.maintenance, or each one in turn: {task: compact, at: leader}",
-			decodeFields[Maintain], Form{Maintains, 3, "{at: $nodes}"}, Traits{}},
+			decodeMaintain, Form{Maintains, 3, "{at: $nodes}"}, Traits{}},
 		{"one-way", "drop messages in one direction only: {from: leader, to: rest}",
 			decodeFields[OneWay], Form{CutsLinks, 4, "$({from: $nodes, to: rest}|{from: rest, to: $nodes})"},
 			Traits{Like: "partition", Isolation: "{from: $nodes, to: rest}"}},

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"gopkg.in/yaml.v3"
+
 	"schism/clock"
 	"schism/cluster"
 	"schism/configs/strictyaml"
@@ -23,6 +25,14 @@ import (
 type Maintain struct {
 	Task string `yaml:"task,omitempty"` // a name in Offers.Tasks; empty: each in turn
 	At   Group  `yaml:"at,omitempty"`   // empty: all
+}
+
+func decodeMaintain(n *yaml.Node, d *strictyaml.Document) Fault {
+	if n.Kind != yaml.MappingNode {
+		d.Fail(n, "write maintain: {task: compact, at: leader}, or {} for all of them", "maintain needs its fields")
+		return new(Maintain)
+	}
+	return decodeFields[Maintain](n, d)
 }
 
 func (m *Maintain) Kind() string              { return "maintain" }

@@ -49,6 +49,7 @@ func TestOffers(t *testing.T) {
 func TestOffers_Mistakes(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"  leader: {http: GET /leader}\n", "", "transfer needs leader"},
+		{"{task: compact, at: leader}", "compact", "write maintain: {task: compact, at: leader}"},
 		{"task: compact", "task: compakt", `the system has no task "compakt"`},
 		{"ctl compact", "ctl compact {{.Member.Name}}", "maintenance has no .Member"},
 		{"ctl compact", "ctl compact {{.Nod}}", "there is no .Nod"},
