@@ -5,6 +5,7 @@ description: >-
   that begins at that revision is accepted, and misses the event without an error.
 source: https://github.com/etcd-io/etcd/issues/18089
 cluster:
+  runtime: process
   nodes: 1
   ports: [client, peer]
   command: >-

@@ -4,6 +4,7 @@ description: >-
   A crash at that moment loses the write.
 source: https://github.com/etcd-io/etcd/issues/14370
 cluster:
+  runtime: process
   nodes: 1
   ports: [client, peer]
   command: >-

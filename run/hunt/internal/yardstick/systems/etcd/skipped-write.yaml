@@ -6,6 +6,7 @@ description: >-
   client and the workload of this scenario.
 source: https://github.com/etcd-io/etcd/issues/13766
 cluster:
+  runtime: process
   nodes: 3
   ports: [client, peer]
   command: >-

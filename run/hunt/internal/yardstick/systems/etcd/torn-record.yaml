@@ -6,6 +6,7 @@ description: >-
   ends beyond the file. It takes the record for too large, and does not repair it.
 source: https://github.com/etcd-io/etcd/pull/15069
 cluster:
+  runtime: process
   nodes: 1
   ports: [client, peer]
   command: >-

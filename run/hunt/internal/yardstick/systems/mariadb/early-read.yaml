@@ -6,6 +6,7 @@ description: >-
   disk. If the server is killed then, the write that was read never happened.
 source: https://github.com/MariaDB/server/blob/10.11/storage/innobase/trx/trx0trx.cc
 cluster:
+  runtime: process
   binary: ./node.sh
   name: MariaDB
   nodes: 1

@@ -1,5 +1,6 @@
 name: nats-encrypted
 cluster:
+  runtime: process
   binary: /usr/sbin/nats-server
   nodes: 1
   ports: [client]

@@ -4,6 +4,7 @@ description: >-
   it is killed between the two, it can never read the stream again.
 source: https://github.com/nats-io/nats-server/pull/4210
 cluster:
+  runtime: process
   nodes: 1
   ports: [client]
   command: --addr {{.Host}} --port {{.Port "client"}} --config {{.Data}}/nats.conf

@@ -4,6 +4,7 @@ description: >-
   JetStream stream with every message that it acknowledged. An earlier hunt has found this bug.
 source: https://github.com/nats-io/nats-server/issues/6888
 cluster:
+  runtime: process
   nodes: 3
   ports: [client, route, monitor]
   command: >-

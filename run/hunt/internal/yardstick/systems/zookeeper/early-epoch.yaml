@@ -5,6 +5,7 @@ description: >-
   If it dies between the two, it can win the next election without them, and the others drop them.
 source: https://github.com/apache/zookeeper/pull/2028
 cluster:
+  runtime: process
   binary: java
   name: ZooKeeper
   nodes: 3

@@ -5,6 +5,7 @@ description: >-
   survive a power loss soon after its first start. An earlier hunt has found this bug.
 source: https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html
 cluster:
+  runtime: process
   binary: java
   name: ZooKeeper
   nodes: 3
