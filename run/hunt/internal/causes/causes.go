@@ -15,7 +15,8 @@
 //   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
 //     fault with its scenario. They move on when it turns out to need what they lack.
 //   - A finding that needs a kill gets runs with a power loss only after one of them has shrunk to
-//     that kill.
+//     that kill. Likewise, one that needs no fault gets runs with faults only after one has shrunk
+//     to it, and the same again for a power loss.
 //   - Two findings are one if they need the same faults, and share an anomaly. If one needs more
 //     faults than the other, both stay.
 //
@@ -140,8 +141,14 @@ func (fs Findings) mayHide(f Finding, anomaly string, in *Sighting) bool {
 			tried = append(tried, s.Until(anomaly)...)
 		}
 	}
-	return !f.sameError(anomaly, in.LastWords) && !f.ofFeature(has) &&
-		slices.ContainsFunc(f.Needs, func(need string) bool { return !Subset(beyond(need, has), tried) })
+	harsher := func(milder string) bool { return !Subset(beyond(milder, has), tried) }
+	switch {
+	case !f.known() || f.sameError(anomaly, in.LastWords) || f.ofFeature(has):
+		return false
+	case len(OfFaults(f.Needs)) == 0:
+		return len(OfFaults(has)) > 0 && len(OfFaults(tried)) == 0 || slices.ContainsFunc(has, harsher)
+	}
+	return slices.ContainsFunc(f.Needs, harsher)
 }
 
 // mayClaim keeps a finding with unknown needs from the runs that lack its own anomaly. Its first

@@ -43,3 +43,29 @@ func TestSame(t *testing.T) {
 		t.Error("a finding that needs a power loss is part of one that needs a kill")
 	}
 }
+
+// A finding that needs little does not get a run with more, until such a run has shrunk to it.
+func TestCause_HarsherFault(t *testing.T) {
+	for _, c := range []struct {
+		needs, shrunk, run string
+		want               bool
+	}{
+		{"", "", "", true},
+		{"", "", "pause", false},
+		{"", "kill", "pause", true},
+		{"", "kill", "power-loss", false},
+		{"", "power-loss", "power-loss", true},
+		{"kill", "kill", "kill pause", true},
+		{"kill", "kill", "power-loss", false},
+		{"kill", "power-loss", "torn-power-loss", true},
+	} {
+		own, effects := []string{"lost-write"}, func(kinds string) []string { return Effects(strings.Fields(kinds)...) }
+		fs := Findings{
+			All:  []Finding{{Anomalies: own, Shows: own, Needs: effects(c.needs), Runs: []int{1}, Stage: 1}},
+			Seen: func(int) *Sighting { return &Sighting{Has: effects(c.shrunk), Fixed: true} },
+		}
+		if got := fs.Cause(own[0], &Sighting{Anomalies: own, Has: effects(c.run)}) == 0; got != c.want {
+			t.Errorf("not as expected: %+v", c)
+		}
+	}
+}
