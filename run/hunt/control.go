@@ -26,6 +26,10 @@ func controlRuns(failed, of int) int {
 	return 0
 }
 
+// awaitsControl reports whether only the control is missing for a finding to be ready. A stuck
+// system needs its count first.
+func (f *Finding) awaitsControl() bool { return !f.Ready && f.Stage > shrinkingFaults && !f.stuck() }
+
 // control gives a finding its control, which makes it ready. After the count, it tests the control
 // again if that needs more runs. This ends the examination.
 func (e *examiner) control(ctx context.Context, f *Finding, now *shrink.Candidate) (err error) {

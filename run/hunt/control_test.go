@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/shrink"
 	"schism/scenario"
 )
@@ -33,7 +34,8 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 			}
 			return r, err
 		}
-		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Stage: counting}
+		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Stage: counting,
+			Needs: causes.Effects(cause)}
 		h := seenIn(t, play)
 		h.state.Findings = []*Finding{f}
 		if err := errors.Join(h.examiner.count(t.Context(), f, now), h.examiner.control(t.Context(), f, now)); err != nil {

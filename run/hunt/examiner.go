@@ -21,7 +21,7 @@ import (
 //  2. It removes faults and features. After each change the anomaly must come back about as often
 //     as before. If the result then fails only seldom, it came so far by luck, and step 1 begins
 //     once more. Afterwards the hunt knows what the finding needs.
-//  3. It reduces the settings in the same way, until a change fails.
+//  3. It tries once to reduce all settings in the same way.
 //  4. It looks for a control. The finding is then ready, and waits until the others are.
 //  5. It looks for a second cause among the faults that it has removed.
 //  6. It reduces the other settings. A smaller scenario counts only together with its control.
@@ -78,8 +78,8 @@ func (e *examiner) examine(ctx context.Context, f *Finding) error {
 		return nil
 	case f.Share == 0:
 		return e.comeBack(ctx, f, now)
-	case !f.Ready && f.Stage > shrinkingFaults && !f.stuck() && (f.Stage > shrinkingSettings || len(f.Rejected) > 0):
-		return e.control(ctx, f, now) // a stuck system has no count yet
+	case f.awaitsControl() && (f.Stage > shrinkingSettings || len(f.Rejected) > 0):
+		return e.control(ctx, f, now)
 	case f.Ready && !f.Split:
 		return e.split(ctx, f, f.Needs)
 	case f.Stage < counting:

@@ -106,15 +106,22 @@ func (e *examiner) attempt(ctx context.Context, f *Finding, c shrink.Change) err
 	if err != nil {
 		return err
 	}
+	done := false
 	if next == nil {
 		err = e.keepIfOther(f, c, t)
-	} else if done, err := e.improve(ctx, f, next, t, func() {
-		e.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
-		f.narrow(attemptOf(c))
-	}); done || err != nil {
-		return err
+	} else {
+		done, err = e.improve(ctx, f, next, t, func() {
+			e.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
+			f.narrow(attemptOf(c))
+		})
 	}
-	e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
+	switch {
+	case err != nil:
+	case !done:
+		e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
+	case f.awaitsControl(): // the other settings can wait
+		return e.control(ctx, f, next)
+	}
 	return err
 }
 
