@@ -31,7 +31,7 @@ func (y *yardstick) hunt(ctx context.Context, bugs []*bug) (*result, error) {
 	for over := false; !over; {
 		select {
 		case <-tick:
-			own.sample("/proc", y.schism)
+			own.sample("/proc", fmt.Sprintf("/proc/%d/exe", cmd.Process.Pid))
 		case <-ended: // the exit status says nothing that hunt.json does not say
 			over = true
 		}
