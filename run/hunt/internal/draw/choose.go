@@ -54,7 +54,7 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 		return Run{}, err
 	}
 	scopes := []Scope{Opening, Quick, Theme}
-	if n%GroupSize == 0 {
+	if n%GroupSize == 0 || n%2 == 0 && s.themeWaits(l.Turns) {
 		scopes = []Scope{Opening, Theme, Quick}
 	}
 	for _, scope := range scopes {
@@ -68,6 +68,17 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 	}
 	return run, err
 }
+
+// themeWaits reports whether a theme has yet to have its first turn. A slow system has few runs, so
+// every second one has a theme until then.
+func (s *Space) themeWaits(turns Turns) bool {
+	return slices.ContainsFunc(s.recipes, func(r *Recipe) bool {
+		return r.Scope == Theme && turns[r.Name].Due < firstRound
+	})
+}
+
+// firstRound is the time in the rotation before which each recipe has its first turn.
+const firstRound = 1e-4
 
 // choose gives the recipes of a scope their turns, and returns the first that applies. write tries
 // one of them.
@@ -110,7 +121,7 @@ func (w *writer) weight(r *Recipe) float64 {
 // hunt tries the rare ones too. Whole runs always begin in the same order. For episodes the seed
 // decides, so that several short hunts try different ones.
 func (w *writer) firstTurn(r *Recipe) float64 {
-	share := 0.5e-4
+	share := firstRound / 2
 	if r.Scope == Episode {
 		share *= 2 * w.random.Float64()
 	}

@@ -14,7 +14,7 @@ func (e *episode) plainFaults() steps {
 	e.forTheme()
 	e.allowAll()
 	kinds := filter(e.allowed, func(k nemesis.Kind) bool {
-		return k.Form.Weight > 0 && k.Name != "load" && (e.drift >= leastDrift || !drifts(k))
+		return k.Form.Class != nemesis.Changes && k.Name != "load" && (e.drift >= leastDrift || !drifts(k))
 	})
 	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
 	i := slices.IndexFunc(kinds, func(k nemesis.Kind) bool { return e.opens(k.Name) })
