@@ -31,7 +31,7 @@ func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
 		}
 		r := &checker.Result{Verdict: checker.Vacuous, Stats: checker.Stats{OK: 1}}
 		switch {
-		case s.Workload.Clients > 5*s.Workload.Keys:
+		case s.Workload.Mix.CAS > 0 && s.Workload.Clients > 5*s.Workload.Keys:
 			r.Worth = []checker.Worth{{Code: checker.CodeNoSuccess}}
 		case slices.Contains(faults(s.Scenario), "pause"):
 			r.Worth = []checker.Worth{{Fault: "pause"}}

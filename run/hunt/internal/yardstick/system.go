@@ -16,6 +16,7 @@ import (
 type system struct {
 	Debian   map[string]string
 	Programs map[string]program
+	Newer    []string // settings for the plain scenarios that an older schism may not know
 	Bugs     map[string]*bug
 
 	name, dir string

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -14,10 +15,7 @@ import (
 
 // hunt hunts for bugs that share a hunt.
 func (y *yardstick) hunt(ctx context.Context, bugs []*bug) (*result, error) {
-	args := []string{"hunt", bugs[0].Plain, "--for", y.limit.String(), "--seed", fmt.Sprint(y.seed)}
-	for _, value := range bugs[0].Set {
-		args = append(args, "--set", value)
-	}
+	args := append([]string{"hunt", "--for", y.limit.String(), "--seed", fmt.Sprint(y.seed)}, y.scenario(ctx, bugs[0])...)
 	hunting, interrupt := context.WithCancel(ctx)
 	defer interrupt()
 	cmd, dir, err := y.start(hunting, bugs[0].system, args...)
@@ -47,6 +45,23 @@ func (y *yardstick) hunt(ctx context.Context, bugs []*bug) (*result, error) {
 	}
 	w.OwnCPU, w.AllCPU = own.seconds(), (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
 	return &w.result, nil
+}
+
+// scenario returns the plain scenario of a bug and its settings, as far as schism knows them.
+func (y *yardstick) scenario(ctx context.Context, b *bug) []string {
+	args := []string{b.Plain}
+	for _, value := range b.Set {
+		args = append(args, "--set", value)
+	}
+	for _, value := range b.system.Newer {
+		plan := exec.CommandContext(ctx, y.schism, slices.Concat([]string{"plan"}, args, []string{"--set", value})...)
+		if plan.Dir = y.folder(b.system); plan.Run() == nil {
+			args = append(args, "--set", value)
+		} else {
+			fmt.Fprintln(os.Stderr, "this schism hunts without", value)
+		}
+	}
+	return args
 }
 
 // state is the part of hunt.json that the yardstick needs. 9345368a has no recipes.

@@ -18,6 +18,10 @@ programs:
     package: ./_kv
     modules: [github.com/hashicorp/raft@v1.7.2, github.com/hashicorp/raft-wal@v0.4.1, *bolt]
     tags: wal
+newer:
+  - |-
+    cluster.transfer={http: 'POST /transfer/{{.Member.Name}}/{{.Member.Addr "peer"}}'}
+  - 'cluster.maintenance={snapshot: {http: POST /snapshot}}'
 bugs:
   nonvoter:
     plain: replicas.yaml

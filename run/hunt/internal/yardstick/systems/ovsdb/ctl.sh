@@ -1,8 +1,11 @@
 #!/bin/sh
-# ctl.sh leader | list | kick PEER: asks the ovsdb-server in this folder.
+# ctl.sh leader | list | compact | kick PEER: asks the ovsdb-server in this folder.
 ctl() { ovs-appctl -vsyslog:off -T 2 -t "$PWD/ctl" "$@"; }
 if [ "$1" = kick ]; then
   ctl cluster/kick kv "$2"
+  exit
+elif [ "$1" = compact ]; then
+  ctl ovsdb-server/compact kv
   exit
 fi
 status=$(ctl cluster/status kv) || exit 1

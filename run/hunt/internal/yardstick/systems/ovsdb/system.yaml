@@ -1,4 +1,5 @@
 debian: {openvswitch-common: 3.1.0}
+newer: ['cluster.maintenance={compact: ./ctl.sh compact}']
 bugs:
   compact:
     signs:
