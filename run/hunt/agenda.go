@@ -53,25 +53,28 @@ func (s *State) pressed() bool { return !s.lasts(s.For/3) && slices.ContainsFunc
 // lasts reports whether the hunt goes on for so long.
 func (s *State) lasts(d time.Duration) bool { return s.For == 0 || s.For-s.Spent >= d }
 
-// cost is what a new cause costs if the hunt examines this finding. The time that it has had counts
-// too, so a wrong estimate cannot keep the others waiting.
+// cost is what a new cause costs if the hunt examines this finding. A part of the time that it has
+// had counts too, so a wrong estimate cannot keep the others waiting. All of it would undo its
+// progress, and two findings would take turns until neither is finished.
 func (s *State) cost(f *Finding) time.Duration {
-	return s.left(f)*time.Duration(s.causes().Odds(slices.Index(s.Findings, f))) + f.Spent
+	return s.left(f)*time.Duration(s.causes().Odds(slices.Index(s.Findings, f))) + f.Spent/4
 }
 
 // left estimates the sum of the runs until a finding is ready, or if it is, until it is examined.
 func (s *State) left(f *Finding) time.Duration {
 	const proof = 3 * time.Minute // that a system is stuck
-	runs := []int{shrinkingFaults: 14, shrinkingSettings: 8, counting: 5, controlling: 5}[f.Stage]
+	runs := []int{shrinkingFaults: 10, shrinkingSettings: 8, counting: 5, controlling: 5}[f.Stage]
 	switch {
 	case f.Stage == counting && f.stuck():
 		return stuckCheck * proof
 	case f.Stage == shrinkingFaults:
-		runs += 2 * len(causes.OfFaults(f.Has))
+		runs += 2 * max(0, 1+len(causes.OfFaults(f.Has))-len(f.Rejected))
 	case f.Ready && f.Stage == shrinkingSettings:
 		runs += lastCheck
 	}
-	// What few runs have shown may need many attempts to come back.
-	share := cmp.Or(f.Share, min(1, float64(1+len(f.Runs))/float64(3+f.Missed)))
+	share := f.Share
+	if share == 0 { // what few runs have shown may need many attempts to come back
+		runs, share = runs+confirm, min(2.0/3, float64(1+len(f.Runs))/float64(3+f.Missed))
+	}
 	return time.Duration(float64(max(s.took(f), time.Second)) * float64(runs) / share)
 }
