@@ -24,7 +24,7 @@ func TestNext(t *testing.T) {
 		"one that comes back":     {begun(counting, 5, 1, 0), begun(counting, 4, 0.3, 0)},
 		"quick runs":              {begun(counting, 5, 0.5, 0), begun(counting, 20, 1, 0)},
 		"another one after long":  {quick, begun(counting, 1, 1, 5*time.Minute)},
-		"one that is half done":    {begun(shrinkingFaults, 70, 1, 8*time.Minute), &Finding{Runs: []int{2, 3, 4}}},
+		"one that is half done":   {begun(shrinkingFaults, 70, 1, 8*time.Minute), &Finding{Runs: []int{2, 3, 4}}},
 		"one that has not missed": {begun(shrinkingFaults, 3, 0, 0), &Finding{Runs: []int{1}, Missed: 9}},
 		"one without a control":   {slow, &Finding{Runs: []int{1}, Stage: counting, Share: 1, Ready: true}},
 		"one that it can finish": {&Finding{Runs: []int{1}, Stage: counting, Share: 1, Ready: true},
