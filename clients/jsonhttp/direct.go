@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"schism/clients/internal/idle"
+	"schism/internal/shortcut"
 )
 
 // NewPlainClient is NewClient for short exchanges without TLS. It writes and reads in the goroutine
@@ -83,7 +84,7 @@ func (d *direct) connect(ctx context.Context, address string) (*connection, erro
 		}
 		c.Close()
 	}
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	conn, err := shortcut.Dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}

@@ -9,20 +9,20 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptrace"
 	"slices"
 	"sync/atomic"
 
 	"schism/history"
+	"schism/internal/shortcut"
 )
 
 // NewClient returns a client that uses no proxy, follows no redirect, and keeps one connection.
 func NewClient() *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
-			DialContext:         (&net.Dialer{}).DialContext,
+			DialContext:         shortcut.Dial,
 			MaxIdleConnsPerHost: 1,
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

@@ -12,6 +12,7 @@ import (
 	"schism/clients"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/shortcut"
 	"schism/workload"
 )
 
@@ -68,7 +69,7 @@ func dialOnce() func(ctx context.Context, network, address string) (net.Conn, er
 		if dialled.Swap(true) {
 			return nil, errors.New("the server closed the new connection")
 		}
-		return new(net.Dialer).DialContext(ctx, network, address)
+		return shortcut.Dial(ctx, network, address)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"schism/clients/internal/idle"
+	"schism/internal/shortcut"
 )
 
 // connection sends requests to one address, each exactly once. It does not use http.Transport,
@@ -61,7 +62,7 @@ func (c *connection) open(ctx context.Context) error {
 		return nil
 	}
 	c.close()
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", c.address)
+	conn, err := shortcut.Dial(ctx, "tcp", c.address)
 	if err != nil {
 		return err
 	}
@@ -125,7 +126,7 @@ var errCut = errors.New("the answer may be cut: it has no Content-Length, and th
 // so does the kernel while a process exits. But both reset them, whereas a server closes one on
 // which no request comes.
 func (c *connection) checkAlive(ctx context.Context) error {
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", c.address)
+	conn, err := shortcut.Dial(ctx, "tcp", c.address)
 	if err == nil {
 		defer conn.Close()
 		defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()

@@ -65,7 +65,7 @@ func Serve(stdin io.Reader, stdout, stderr io.Writer) error {
 	for err = answers.Encode(done); err == nil; {
 		var o order
 		if err = orders.Decode(&o); err == nil {
-			err = answers.Encode(nodes[o.Node].obey(o.Do))
+			err = answers.Encode(nodes[o.Node].obey(o.Do, 3+2*len(nodes)))
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -96,9 +96,13 @@ func build(members []member) ([]*node, error) {
 	return nodes, all.Wait()
 }
 
-func (n *node) obey(do string) bool {
-	if do == doCheck {
+// obey carries out an order. sockets is the file descriptor that carries new ones to schism.
+func (n *node) obey(do string, sockets int) bool {
+	switch do {
+	case doCheck:
 		return n.silent()
+	case doSend:
+		return n.sendSockets(sockets) == nil
 	}
 	n.close()
 	n.serving.Wait()

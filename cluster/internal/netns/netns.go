@@ -9,7 +9,8 @@
 // The machine's own network gets no interface, route or rule. Instead, the addresses of the nodes
 // are from 127.0.0.0/8, where any program may listen. While a node listens at 127.40.1.2:4001 in
 // its namespace, the helper listens at that address on the machine, and relays. So clients stay on
-// the machine, and reach a node at the address that it advertises.
+// the machine, and reach a node at the address that it advertises. schism's own clients skip the
+// relay: see sockets_linux.go.
 package netns
 
 import (
@@ -67,9 +68,10 @@ type order struct {
 }
 
 const (
-	doOpen  = "open"   // the node has been started
-	doClose = "close"  // it has ended
-	doCheck = "silent" // the answer is true if it has never sent a packet to another node
+	doOpen  = "open"    // the node has been started
+	doClose = "close"   // it has ended
+	doCheck = "silent"  // the answer is true if it has never sent a packet to another node
+	doSend  = "sockets" // the answer is true if it has sent sockets of that namespace
 )
 
 // Network is the network of one cluster. Its Mesh carries out the faults of links.
@@ -86,6 +88,11 @@ type Network struct {
 	output  *os.File
 	orders  *json.Encoder
 	answers *json.Decoder
+
+	fetching  sync.Mutex
+	sockets   *os.File // carries them from the helper
+	supplying sync.WaitGroup
+	endSupply context.CancelFunc
 }
 
 // Start builds the network. binary is schism. id is a number from 256 to 65535 that no other
@@ -95,6 +102,8 @@ func Start(
 	ctx context.Context, binary string, spec cluster.Spec, id int, reserved func(node, port string) int,
 ) (_ *Network, err error) {
 	n := &Network{Mesh: mesh.New("process", spec)}
+	supply, end := context.WithCancel(context.Background())
+	n.endSupply = end
 	var members []member
 	for i, node := range n.Mesh.Members() {
 		m := member{IP: netip.AddrFrom4([4]byte{127, byte(id >> 8), byte(id), byte(i + 1)})}
@@ -118,11 +127,12 @@ func Start(
 		n.Close()
 		return nil, withCure(err, os.Geteuid(), os.DirFS("/proc/sys"))
 	}
+	n.offerShortcuts(supply)
 	go n.Mesh.Watch(n.Mesh.Members()[0]) // the agents end together
 	return n, nil
 }
 
-// startHelper gives the helper two pipes for orders, and two for each agent.
+// startHelper gives the helper two pipes for orders, two for each agent, and a way for sockets.
 func (n *Network) startHelper(binary string) (err error) {
 	helper := exec.Command(binary, "agent", "--namespaces")
 	if helper.SysProcAttr, err = privileged(); err != nil {
@@ -141,6 +151,11 @@ func (n *Network) startHelper(binary string) (err error) {
 			return err
 		}
 	}
+	ours, sockets, err := socketPair()
+	if err != nil {
+		return err
+	}
+	n.sockets, n.files, theirs = ours, append(n.files, ours), append(theirs, sockets)
 	helper.Stdin, helper.Stdout, helper.Stderr, helper.ExtraFiles = theirs[0], theirs[1], &n.said, theirs[2:]
 	if err := helper.Start(); err != nil {
 		return fmt.Errorf("cannot start a process that may create namespaces: %w", err)
@@ -255,6 +270,8 @@ func (n *Network) Close() {
 		_ = n.helper.Process.Kill() // it may have ended
 		_ = n.helper.Wait()
 	}
+	n.endSupply()
+	n.supplying.Wait()
 	closeAll(n.files)
 }
 

@@ -118,6 +118,11 @@ func (p place) dialInside(ctx context.Context) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	return connectSocket(ctx, fd, p.address)
+}
+
+// connectSocket takes over a socket, and connects it.
+func connectSocket(ctx context.Context, fd int, to netip.AddrPort) (net.Conn, error) {
 	socket := os.NewFile(uintptr(fd), "socket")
 	defer socket.Close()
 	defer context.AfterFunc(ctx, func() { socket.Close() })()
@@ -127,7 +132,7 @@ func (p place) dialInside(ctx context.Context) (net.Conn, error) {
 	}
 	var failed error
 	err = raw.Write(func(fd uintptr) (done bool) {
-		failed = connect(int(fd), p.address)
+		failed = connect(int(fd), to)
 		return failed != unix.EINPROGRESS && failed != unix.EALREADY
 	})
 	if err := errors.Join(err, failed); err != nil {
@@ -139,10 +144,14 @@ func (p place) dialInside(ctx context.Context) (net.Conn, error) {
 // socket returns a TCP socket of the namespace that does not block.
 func (s *space) socket() (fd int, err error) {
 	err = s.do(func() (err error) {
-		fd, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
+		fd, err = newSocket()
 		return err
 	})
 	return fd, err
+}
+
+func newSocket() (int, error) {
+	return unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
 }
 
 func connect(fd int, to netip.AddrPort) error {
