@@ -213,6 +213,9 @@ func (r *run) record(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if r.o.Hunt.Played != nil {
+		r.o.Hunt.Played()
+	}
 	r.view.setPhase(Reading)
 	return r.finish(ctx, process)
 }

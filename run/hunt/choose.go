@@ -28,10 +28,10 @@ func (s *State) Scenario() (*scenario.Scenario, error) {
 // only if no recipe applies to many runs in a row.
 func (h *hunt) choose(ctx context.Context, n int) (draw.Run, error) {
 	const mostSkipped = 32 * draw.GroupSize
-	one, opened, err := h.drawRun(n)
-	if errors.Is(err, draw.ErrUnfit) && opened != nil {
+	one, measured, err := h.drawRun(n)
+	if errors.Is(err, draw.ErrUnfit) && measured != nil {
 		select {
-		case <-opened:
+		case <-measured:
 			return h.choose(ctx, n)
 		case <-ctx.Done():
 		}
@@ -55,8 +55,8 @@ func (h *hunt) choose(ctx context.Context, n int) (draw.Run, error) {
 }
 
 // drawRun draws the nth run so that it suits what the hunt has learned. If runs of an opening go
-// on, opened closes when one of them is over.
-func (h *hunt) drawRun(n int) (one draw.Run, opened chan struct{}, err error) {
+// on, measured closes when one of them is over.
+func (h *hunt) drawRun(n int) (one draw.Run, measured chan struct{}, err error) {
 	h.choosing.Lock()
 	defer h.choosing.Unlock()
 	random := rand.New(rand.NewPCG(h.state.Seed+2, uint64(n)))
@@ -70,37 +70,41 @@ func (h *hunt) drawRun(n int) (one draw.Run, opened chan struct{}, err error) {
 		l.Startup, l.Slower = learned.Startup, learned.Slower
 		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due()
 		l.Ease, l.Pace, l.Without = learned.Ease, draw.Pace(learned.Pace), append(h.avoided(random), futile...)
-		l.Running, opened = maps.Clone(h.openings), h.opened
+		l.Running, measured = maps.Clone(h.openings), h.measured
 	})
 	one, err = h.Draw(l, h.state.Seed, n)
 	if err == nil && one.Recipe.Name != draw.FullSpeed && slices.Contains(futile, one.Workload.Name) &&
 		h.Chooses("workload.name") {
-		return draw.Run{}, opened, nil // its recipe keeps its turn
+		return draw.Run{}, measured, nil // its recipe keeps its turn
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	learned.Turns = l.Turns
 	if err != nil {
-		return draw.Run{}, opened, err
+		return draw.Run{}, measured, err
 	}
 	one.Expect.Allow = h.state.Ignore
 	learned.Moments.plan(one.Scenario)
 	if one.Recipe.Scope == draw.Opening {
-		if h.opened == nil {
-			h.openings, h.opened = make(map[string]int), make(chan struct{})
+		if h.measured == nil {
+			h.openings, h.measured = make(map[string]int), make(chan struct{})
 		}
 		h.openings[one.Recipe.Name]++
 	}
-	return one, opened, nil
+	return one, measured, nil
 }
 
-// openingOver notes that a run of an opening is over, and that the hunt has learned from it.
-func (h *hunt) openingOver(recipe string) {
+// opened learns from the nth run, which belongs to an opening, as soon as its faults are over.
+func (h *hunt) opened(n int, one draw.Run) {
+	past, recipe := h.historyOf(n), one.Recipe.Name
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	close(h.opened)
-	h.opened = nil
+	if learned := h.state.Learned.measure(one, past); learned != "" {
+		h.o.Say("run %d: %s", n, learned)
+	}
+	close(h.measured)
+	h.measured = nil
 	if h.openings[recipe]--; slices.Max(slices.Collect(maps.Values(h.openings))) > 0 {
-		h.opened = make(chan struct{})
+		h.measured = make(chan struct{})
 	}
 }

@@ -63,7 +63,7 @@ type hunt struct {
 
 	mu       sync.Mutex     // guards the rest
 	openings map[string]int // how many runs of each opening go on
-	opened   chan struct{}  // closes when the next of them is over
+	measured chan struct{}  // closes when the next of them is over
 	state    *State
 	running  map[int]string     // the recipes of the runs of the groups that go on; empty until one is drawn
 	stopped  []int              // the next run of each group that has given its job away
@@ -102,6 +102,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o.Finishing = func() func() { return h.jobs.rest(job) }
 	if on != nil {
 		job = searching
+		o.Hunt.Played = on.played
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
 		h.locked(func() {

@@ -24,6 +24,8 @@ type reuse struct {
 	// instead takes the place of the runtime's own Start, unless it is nil: see run.Options.Start.
 	instead func(context.Context, cluster.Runtime, cluster.Spec) (cluster.Cluster, error)
 
+	played func() // is called when the faults of the current run are over; may be nil
+
 	dir     string          // for what the cluster writes; each run gets its part of that
 	cluster cluster.Cluster // nil before the first run
 	runs    int             // that have used the cluster

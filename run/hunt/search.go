@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 	"time"
 
 	"schism/checker"
@@ -62,8 +63,10 @@ const clusters = "cluster-"
 func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*checker.Result, error) {
 	const mostFailures = 5
 	s := one.Scenario
+	on.played = nil
 	if one.Recipe.Scope == draw.Opening {
-		defer h.openingOver(one.Recipe.Name)
+		on.played = sync.OnceFunc(func() { h.opened(n, one) })
+		defer on.played()
 	}
 	h.locked(func() { h.running[n] = one.Recipe.Name })
 	earlier, began := on.runs, time.Now()
@@ -79,10 +82,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		}
 		return nil, os.RemoveAll(h.runDir(n))
 	}
-	past, unread := history.Load(history.RunDir(h.runDir(n)).History())
-	if unread != nil { // its clients had not begun
-		past = new(history.History)
-	}
+	past := h.historyOf(n)
 	h.charge(one, r, past, time.Since(began))
 	failures := 0
 	h.locked(func() {
@@ -92,9 +92,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		} else {
 			h.learn(s, r)
 			h.state.Learned.Moments.learn(history.RunDir(h.runDir(n)))
-			if learned := h.state.Learned.measure(one, past); learned != "" {
-				h.o.Say("run %d: %s", n, learned)
-			}
+			h.state.Learned.Pace.learnLatency(past)
 		}
 		h.failures = failures
 	})
@@ -105,6 +103,15 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	}
 	h.judged(n, earlier, r)
 	return r, nil
+}
+
+// historyOf returns the history of a run so far. It is empty if the clients have not begun.
+func (h *hunt) historyOf(n int) *history.History {
+	past, err := history.Load(history.RunDir(h.runDir(n)).History())
+	if err != nil {
+		return new(history.History)
+	}
+	return past
 }
 
 // playAgain plays a scenario for the examiner.

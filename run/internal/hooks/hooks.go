@@ -8,6 +8,8 @@ type Hunt struct {
 	// Hurry limits the last reads of a run that has nothing more to prove: it has ended at its
 	// anomaly, or no write has ever succeeded.
 	Hurry time.Duration
+	// Played is called when the clients and faults are over. The end of the run may take minutes.
+	Played func()
 	// Sparing makes the checks during the run take less processor time, and find anomalies later.
 	Sparing bool
 }

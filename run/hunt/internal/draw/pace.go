@@ -27,7 +27,7 @@ const highestRate = 150
 // usualRate returns the operations a second in most runs. It is a small part of the capacity,
 // because many clusters share the machine, and most bugs need only a few operations at one moment.
 func (l Lessons) usualRate() float64 {
-	const share, unknown, least = 0.05, 60, 30
+	const share, unknown, least = 0.025, 40, 25
 	rate := float64(unknown)
 	if l.Pace.Capacity > 0 {
 		rate = min(max(share*l.Pace.Capacity, least), highestRate)
