@@ -18,6 +18,7 @@ import (
 	"schism/cluster"
 	"schism/cluster/clustertest"
 	"schism/cluster/process"
+	"schism/internal/shortcut"
 	"schism/internal/testenv"
 )
 
@@ -82,8 +83,16 @@ func TestNamespaces_FixedPorts(t *testing.T) {
 	if ip := netip.MustParseAddrPort(advertised).Addr(); strings.Contains(fmt.Sprint(addresses), ip.String()) {
 		t.Errorf("the machine has got the address of n2: %v", addresses)
 	}
+	for range 20 { // more than one order brings
+		conn, err := shortcut.Dial(t.Context(), "tcp", advertised)
+		check(t, err)
+		if from := conn.LocalAddr().(*net.TCPAddr).IP; !strings.HasPrefix(advertised, from.String()+":") {
+			t.Errorf("a client of schism comes from %v, so it uses the relay", from)
+		}
+		conn.Close()
+	}
 	check(t, c.KillNode(t.Context(), "n2"))
-	if _, err := net.Dial("tcp", advertised); !errors.Is(err, syscall.ECONNREFUSED) {
+	if _, err := shortcut.Dial(t.Context(), "tcp", advertised); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("a connection to a dead node: %v, want a refusal", err)
 	}
 

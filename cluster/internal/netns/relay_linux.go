@@ -138,7 +138,13 @@ func connectSocket(ctx context.Context, fd int, to netip.AddrPort) (net.Conn, er
 	if err := errors.Join(err, failed); err != nil {
 		return nil, err
 	}
-	return net.FileConn(socket)
+	conn, err := net.FileConn(socket)
+	if err == nil && conn.LocalAddr().String() == to.String() { // nothing listens, and it got that port
+		tcprelay.Reset(conn.(*net.TCPConn))
+		conn.Close()
+		return nil, unix.ECONNREFUSED
+	}
+	return conn, err
 }
 
 // socket returns a TCP socket of the namespace that does not block.
