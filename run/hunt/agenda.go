@@ -46,9 +46,17 @@ func (s *State) urgent(f *Finding) bool {
 	return !f.ready() && (f.Share > 0 || f.Missed < lastCheck) && s.lasts(s.left(f)/atOnce)
 }
 
-// pressed reports whether urgent findings are left in the last third of the hunt. What the search
-// finds then seldom gets ready.
-func (s *State) pressed() bool { return !s.lasts(s.For/3) && slices.ContainsFunc(s.Findings, s.urgent) }
+// urgency is -1 if only polishing is left, so that the search has most jobs. It is 1 if urgent
+// findings are left in the last third of the hunt: what the search finds then seldom gets ready.
+func (s *State) urgency() int {
+	switch {
+	case !slices.ContainsFunc(s.Findings, s.urgent):
+		return -1
+	case s.lasts(s.For / 3):
+		return 0
+	}
+	return 1
+}
 
 // lasts reports whether the hunt goes on for so long.
 func (s *State) lasts(d time.Duration) bool { return s.For == 0 || s.For-s.Spent >= d }

@@ -15,7 +15,7 @@ type jobs struct {
 	mu        sync.Mutex
 	size      int
 	examining bool // half of the jobs are kept for repetitions
-	pressed   bool // three quarters are
+	urgency   int  // and so many quarters more, from -1 to 1
 	taken     [2]int
 	spare     int  // how many more runs may rest
 	busy      bool // the machine has no room for a run in the place of one that rests
@@ -34,10 +34,7 @@ func newJobs(size int) *jobs { return &jobs{size: size, changed: make(chan struc
 
 // share returns how many jobs may have a use. A single job has both in turn: see catchUp.
 func (j *jobs) share(u use) int {
-	kept := max(1, j.size/2)
-	if j.pressed {
-		kept = max(1, 3*j.size/4)
-	}
+	kept := max(1, (2+j.urgency)*j.size/4)
 	switch {
 	case u == repeating:
 		return kept
@@ -108,7 +105,7 @@ func (j *jobs) change(do func()) {
 // begins while the machine has room, and a run that ends has no successor while it has none.
 // overloaded is called if even the fewest jobs are too many.
 func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, overloaded func()) {
-	const leastIdle, enoughIdle = 0.1, 0.22 // with less idle time, clients miss short anomalies
+	const leastIdle, enoughIdle = 0.1, 0.18 // with less idle time, clients miss short anomalies
 	const longOverload = 20                 // seconds
 	idle, busy := 0.0, 0
 	for wait.For(ctx, time.Second) {

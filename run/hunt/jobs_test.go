@@ -14,7 +14,7 @@ import (
 // the runs get a lighter load.
 func TestHunt_FillsTheMachine(t *testing.T) {
 	in := few(t, store, "kill")
-	for needs, want := range map[float64]int{1: 1, 0.4: 2, 0.2: 4, 0.01: 12} {
+	for needs, want := range map[float64]int{1: 1, 0.43: 2, 0.21: 4, 0.01: 12} {
 		synctest.Test(t, func(t *testing.T) {
 			h, running, last := &hunt{Space: in, o: options(t, 2)}, 0, 0
 			h.o.UseIdle = true

@@ -43,7 +43,7 @@ type experience struct {
 const (
 	mostEase   = 4
 	mostSlower = 4
-	calmRuns   = 20 // after which the hunt tries twice the load
+	calmRuns   = 30 // after which the hunt tries twice the load
 	seldom     = 16 // one of so many runs may still have what is mostly in vain
 )
 

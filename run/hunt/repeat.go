@@ -179,13 +179,13 @@ func (e *examiner) repeat(
 
 // mustWait charges a finding for its time, and reports whether another one comes first now.
 func (e *examiner) mustWait(f *Finding) (yes bool) {
-	pressed := false
+	urgency := 0
 	e.locked(func() {
 		f.Spent, e.since = f.Spent+time.Since(e.since), time.Now()
-		yes, pressed = e.state.outranked(f), e.state.pressed()
+		yes, urgency = e.state.outranked(f), e.state.urgency()
 	})
-	if pressed != e.jobs.pressed { // only the examiner changes it
-		e.jobs.change(func() { e.jobs.pressed = pressed })
+	if urgency != e.jobs.urgency { // only the examiner changes it
+		e.jobs.change(func() { e.jobs.urgency = urgency })
 	}
 	return yes
 }

@@ -57,6 +57,8 @@ func TestRecipes_All(t *testing.T) {
 		s := bundled
 		if slices.Contains(r.Needs, "maintenance") {
 			s = etcd
+		} else if r.Name == "halfway" {
+			s = surveyed(t, store, "cluster.nodes=3")
 		}
 		if !strings.Contains(r.About, ". ") || !strings.HasSuffix(r.About, ".") {
 			t.Errorf("%s must say what happens, and which bugs that shows: %q", r.Name, r.About)

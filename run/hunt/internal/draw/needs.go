@@ -19,6 +19,8 @@ var needs = map[string]need{
 		func(w *writer) bool { return w.elects }},
 	"five-nodes": {"at least five nodes",
 		func(w *writer) bool { return len(w.base.Nodes()) >= 5 }},
+	"four-nodes": {"at least four nodes",
+		func(w *writer) bool { return len(w.base.Nodes()) >= 4 }},
 	freeClients: {"clients that do not all wait for a failed leader",
 		func(*writer) bool { return true }},
 	"maintenance": {"a system that offers maintenance",

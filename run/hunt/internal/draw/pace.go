@@ -27,7 +27,7 @@ const highestRate = 150
 // usualRate returns the operations a second in most runs. It is a small part of the capacity,
 // because many clusters share the machine, and most bugs need only a few operations at one moment.
 func (l Lessons) usualRate() float64 {
-	const share, unknown, least = 0.025, 40, 25
+	const share, unknown, least = 0.01, 30, 25
 	rate := float64(unknown)
 	if l.Pace.Capacity > 0 {
 		rate = min(max(share*l.Pace.Capacity, least), highestRate)
@@ -60,7 +60,7 @@ var processors = runtime.NumCPU
 func (d *draft) mostClients() int {
 	most := 60
 	if _, isProgram := d.base.Client.Options.(*exec.Driver); isProgram {
-		most = min(most, 8*processors())
+		most = min(most, 6*processors())
 	}
 	return max(most>>d.lessons.Ease, 3*len(d.base.Nodes()))
 }

@@ -10,8 +10,8 @@ import (
 )
 
 // pausedLeader sends reads to a frozen leader after the others have overwritten the values. The
-// leader finds them when it continues, perhaps before it learns that it no longer leads. Sometimes
-// a partition keeps it from learning that.
+// leader finds them when it continues, perhaps before it learns that it no longer leads. Every
+// second time, a partition keeps it from learning that.
 func (e *episode) pausedLeader() (all steps) {
 	if !e.can("pause") || !e.readsEverywhere() {
 		return nil
@@ -22,12 +22,12 @@ func (e *episode) pausedLeader() (all steps) {
 	}
 	e.propose("workload.keys", 1)
 	e.propose("workload.timeout", e.lessons.shortTimeout()) // clients may hang at a node that forwards
-	for _, victim := range victims {
+	for i, victim := range victims {
 		pause := e.strike("pause: %s", victim)
 		read := readAll(nodesOf(pause), 3*time.Second)
 		read[0].Ask.Background = true
 		inner := join(e.takeover(), read, read, read, wait(500*time.Millisecond))
-		if e.can("partition") && e.chance(50) {
+		if e.can("partition") && i%2 == 0 {
 			inner = during(e.fault(isolating("partition"), nodesOf(pause)), inner, end(pause), wait(e.beats(unnoticed)))
 		}
 		all = join(all, during(pause, inner), e.recovery(1))

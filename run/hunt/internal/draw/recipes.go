@@ -98,6 +98,9 @@ func inGo() []*Recipe {
 		{Name: "each-leads", Scope: Theme, Weight: 1, Needs: replicated, write: (*episode).eachLeads,
 			About: "After some episodes, each node in turn becomes the leader, and all keys are read there. " +
 				"It shows a follower with a wrong log, where only the leader answers."},
+		{Name: "halfway", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).halfway,
+			About: "A node crashes while it catches up, and must then elect a leader without the node that it " +
+				"was learning from. It shows a node that claims more than it has saved."},
 		{Name: "paused-leader", Scope: Theme, Weight: 1, Needs: replicated, write: (*episode).pausedLeader,
 			About: "Reads wait at a frozen leader while the others elect a new one and write. " +
 				"It shows reads without a majority."},

@@ -120,7 +120,7 @@ func TestSurvey_CorruptOnRequest(t *testing.T) {
 // A hunt leaves out what it has learned to avoid, and keeps to the load that the system takes.
 func TestDraw_Lessons(t *testing.T) {
 	s := surveyed(t, store)
-	l := Lessons{Ease: 1, Pace: Pace{Capacity: 3200}, Without: []string{"kill"}}
+	l := Lessons{Ease: 1, Pace: Pace{Capacity: 8000}, Without: []string{"kill"}}
 	for n, one := range firstRuns(t, s, l, 2*GroupSize) {
 		if slices.Contains(faults(one.Scenario), "kill") || one.Workload.Rate > 40 && one.Recipe.Scope != Theme {
 			t.Errorf("run %d has %v at %v", n, faults(one.Scenario), one.Workload.Rate)

@@ -1,0 +1,31 @@
+package draw
+
+import "schism/nemesis"
+
+// halfway crashes a node at a call to its disk while it catches up from a second one. Then that one
+// goes away, so the half-updated node and the third must agree on who has the newer data.
+func (e *episode) halfway() (all steps) {
+	e.allowAll()
+	nodes := e.members()
+	if len(nodes) != FewestNodes || !e.can("kill") || e.untilWritten() == nil {
+		return e.lacks("it needs exactly three nodes that can be killed")
+	}
+	e.registers()
+	e.writeOnce(100)
+	for round := range 6 {
+		e.random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+		kill := func(i int) step { return e.strike("kill: %s", nodes[i]) }
+		behind, third, again := kill(0), kill(1), kill(0)
+		call := e.callOfCatchUp(nemesis.Selector(nodes[0]))
+		if call == nil {
+			return e.lacks("it needs disks that can fail")
+		}
+		call.Hit = 1 + round%3
+		within := e.beats(2*failover) + e.lessons.Startup
+		trigger := steps{{Until: nemesis.UntilMoment(call), For: within, End: behind.Name}}
+		swap := during(kill(2), end(again), end(third), e.untilWritten())
+		all = join(all, during(behind, e.untilWritten(), wait(e.beat), during(third, trigger, during(again, swap))),
+			e.recovery(1))
+	}
+	return all
+}
