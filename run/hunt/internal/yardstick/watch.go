@@ -15,7 +15,8 @@ import (
 
 // hunt hunts for bugs that share a hunt.
 func (y *yardstick) hunt(ctx context.Context, bugs []*bug) (*result, error) {
-	args := append([]string{"hunt", "--for", y.limit.String(), "--seed", fmt.Sprint(y.seed)}, y.scenario(ctx, bugs[0])...)
+	args := slices.Insert(y.scenario(ctx, bugs[0]), 1, "--for", y.limit.String(), "--seed", fmt.Sprint(y.seed))
+	args = slices.Insert(args, 0, "hunt")
 	hunting, interrupt := context.WithCancel(ctx)
 	defer interrupt()
 	cmd, dir, err := y.start(hunting, bugs[0].system, args...)
