@@ -34,7 +34,8 @@ func reason(err error) string { return strings.TrimPrefix(err.Error(), ErrUnfit.
 
 // Turn is where a recipe stands in the rotation.
 type Turn struct {
-	// Due grows by the inverse of its weight with each turn. The recipe with the lowest one is next.
+	// Due grows by the inverse of its weight with each turn. The recipe with the lowest one is
+	// next.
 	Due float64 `json:"due"`
 	// Unfit says why it did not apply in its last turn; empty: it did.
 	Unfit string `json:"unfit,omitempty"`
@@ -73,7 +74,7 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 // every second one has a theme until then.
 func (s *Space) themeWaits(turns Turns) bool {
 	return slices.ContainsFunc(s.recipes, func(r *Recipe) bool {
-		return r.Scope == Theme && turns[r.Name].Due < firstRound
+		return r.Scope == Theme && turns[r.Name].Due < firstRound && turns[r.Name].Unfit == ""
 	})
 }
 
@@ -95,19 +96,41 @@ func (w *writer) choose(scope Scope, write func(*Recipe) error) (*Recipe, error)
 	}
 	for i, r := range recipes {
 		now, err := turns[r.Name].Due, redraw(r, write)
-		next := Turn{Due: now + 1/w.weight(r)}
 		if errors.Is(err, ErrUnfit) {
-			next.Unfit = reason(err)
-			turns[r.Name] = next
+			if now >= firstRound { // else it keeps its first turn for a run that suits it
+				now += 1 / w.weight(r)
+			}
+			turns[r.Name] = Turn{now, reason(err)}
 			continue
 		}
-		turns[r.Name] = next
-		for _, skipped := range recipes[:i] { // else it would take many turns in a row once it applies
-			turns[skipped.Name] = Turn{max(turns[skipped.Name].Due, now), turns[skipped.Name].Unfit}
+		// No recipe may take many turns in a row once it applies.
+		if now < firstRound {
+			now = turns.least(recipes)
+		}
+		turns[r.Name] = Turn{Due: now + 1/w.weight(r)}
+		for _, skipped := range recipes[:i] {
+			if t := turns[skipped.Name]; t.Due >= firstRound {
+				turns[skipped.Name] = Turn{max(t.Due, now), t.Unfit}
+			}
 		}
 		return r, err
 	}
 	return nil, unfit("none of its %ss does", scope)
+}
+
+// least returns how far the rotation of some recipes has come: no further than its first round as
+// long as one of them has not been tried.
+func (turns Turns) least(recipes []*Recipe) float64 {
+	var due []float64
+	for _, r := range recipes {
+		if t := turns[r.Name]; t.Due >= firstRound || t.Unfit == "" {
+			due = append(due, t.Due)
+		}
+	}
+	if len(due) == 0 {
+		return 0
+	}
+	return slices.Min(due)
 }
 
 func (w *writer) weight(r *Recipe) float64 {
@@ -180,8 +203,8 @@ func (w *writer) accept(sequences ...steps) (*scenario.Scenario, error) {
 	nests := len(sequences) > 1
 	for _, sequence := range sequences {
 		nests = nests || slices.ContainsFunc(sequence, func(s step) bool { return len(s.Meanwhile) > 0 })
-		// The first write shows what the system owes later. Without a command for the leader, the clients
-		// also start before the first election.
+		// The first write shows what the system owes later. Without a command for the leader, the
+		// clients also start before the first election.
 		first := w.untilWritten()
 		if first != nil {
 			first[0].For = w.firstPatience() + w.base.Workload.Timeout

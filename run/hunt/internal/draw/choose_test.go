@@ -128,3 +128,13 @@ func TestDraw_Flat(t *testing.T) {
 		})
 	}
 }
+
+// A recipe that does not apply to the first runs has its turn in the first one that suits it.
+func TestChoose_KeepsFirstTurn(t *testing.T) {
+	w := newWriter(t, surveyed(t, store), 1)
+	rotate(t, w, 100, func(r *Recipe) bool { return r.Name != "rival" })
+	all := func(*Recipe) bool { return true }
+	if first, later := rotate(t, w, 1, all), rotate(t, w, 50, all); first["rival"] != 1 || later["rival"] > 0 {
+		t.Errorf("the next turn is %v, and the later ones are %v", first, later)
+	}
+}

@@ -32,7 +32,7 @@ func dimensions() []dimension {
 		{"workload.rate", drawRate},
 		{"workload.keys", drawKeys},
 		{"workload.timeout", drawTimeout},
-		{"workload.aborts", oneOf("0%", "10%")},
+		{"workload.aborts", oneOf("0%", "25%")},
 	}
 }
 

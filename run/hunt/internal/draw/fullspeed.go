@@ -38,8 +38,8 @@ func (e *episode) fullSpeed() steps {
 	e.propose("workload.clients", min(24, e.mostClients()))
 	e.propose("workload.rate", "20/s")
 	e.propose("workload.timeout", "10s")
-	const operations = 4000 // more would take longer to check than to send
-	span := 1500 * time.Millisecond
+	const operations = 1500 // more would keep the processors from the other runs
+	span := time.Second
 	if capacity := e.lessons.Pace.Capacity; capacity > 0 {
 		span = min(max(time.Duration(operations/capacity*1000)*time.Millisecond, 500*time.Millisecond), 4*time.Second)
 	}

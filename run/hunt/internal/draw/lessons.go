@@ -26,7 +26,8 @@ type Lessons struct {
 type Leadership struct {
 	Tries int  `json:"tries,omitempty"`
 	Known bool `json:"known,omitempty"`
-	// Leads is true if writes stop without the leader, or without the node that is guessed to be it.
+	// Leads is true if writes stop without the leader, or without the node that is guessed to be
+	// it.
 	Leads bool `json:"leads,omitempty"`
 	// Failover is how long they stop; 0: until that node is back.
 	Failover time.Duration `json:"failover,omitempty"`

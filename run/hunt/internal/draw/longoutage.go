@@ -25,7 +25,8 @@ func (e *episode) longOutage() steps {
 	e.propose("workload.rate", "40/s")
 	e.patientClients(span + 10*time.Second)
 	all := join(lasting(e.fault(formOf(kind), same), span), e.recovery(failover))
-	// A node that is down refuses connections at once, so its peers use up their attempts much sooner.
+	// A node that is down refuses connections at once, so its peers use up their attempts much
+	// sooner.
 	if e.can("kill") && !slices.Contains(kind.Effects(), "kill") {
 		all = join(all, lasting(e.strike("kill: one"), span), e.recovery(failover))
 	}

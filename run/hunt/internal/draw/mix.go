@@ -28,12 +28,13 @@ func (w *writer) someWrittenOnce() {
 }
 
 // swarm leaves some kinds out of the random faults, because faults hide the effects of others.
-// Those during which a node may exit hide most. So only every third run has them, but more often.
+// Those during which a node may exit hide most. So only the first run and every third have them,
+// but more often.
 func (w *writer) swarm() {
 	all := w.drawn
 	exits := w.withoutExits()
 	w.drawn = filter(w.drawn, func(nemesis.Kind) bool { return !w.chance(30) })
-	if w.chance(33) {
+	if w.chance(33) || w.lessons.Turns[mixed].Due < firstRound {
 		w.drawn = slices.Concat(w.drawn, exits, exits, exits)
 	}
 	if len(w.drawn) == 0 {

@@ -72,7 +72,7 @@ func drawClients(random *rand.Rand, d *draft) string {
 }
 
 func drawRate(random *rand.Rand, d *draft) string {
-	usual, factor := d.lessons.usualRate(), pick(random, 0.4, 0.4, 1, 1, 1, 1, 4)
+	usual, factor := d.lessons.usualRate(), pick(random, 0.4, 1, 1, 1, 1, 2, 4)
 	if d.lessons.Ease > 0 {
 		factor = min(factor, 1)
 	}

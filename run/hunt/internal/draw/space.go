@@ -43,8 +43,8 @@ type Space struct {
 	given        []string            // the paths of all settings that the user has decided
 	open         []dimension
 	selectors    []nemesis.Selector // what the system supports
-	// kinds and ofDisks are the faults that the system and the runtime support. Those in ofDisks need
-	// disks that can fail.
+	// kinds and ofDisks are the faults that the system and the runtime support. Those in ofDisks
+	// need disks that can fail.
 	kinds, ofDisks []nemesis.Kind
 	diskless       atomic.Bool // a start has shown that the nodes cannot have such disks
 }
