@@ -203,7 +203,7 @@ func (d *Disk) Close() error {
 	// A container that was started meanwhile, and everything else that has its own view of the mounts,
 	// has copies of them. The server of the disk would wait until the last one is gone, so the kernel
 	// must end the connection. It does so even if a program uses the disk, which is asked first.
-	const tries = 10
+	const tries = 30 // two seconds, for a busy machine
 	err := unix.Unmount(d.point, unix.MNT_EXPIRE)
 	for try := 1; errors.Is(err, unix.EBUSY) && try < tries; try++ { // programs that just ended may still count
 		time.Sleep(time.Duration(try) * 5 * time.Millisecond)
