@@ -112,7 +112,7 @@ func goTool(ctx context.Context, dir string, args ...string) error {
 func digest(root string) string {
 	sum := sha256.New()
 	_ = filepath.WalkDir(root, func(path string, _ fs.DirEntry, _ error) error {
-		text, _ := os.ReadFile(path) // whoever uses an unreadable file reports it
+		text, _ := os.ReadFile(path) // a later step reports an unreadable file
 		_, err := sum.Write(text)
 		return err
 	})
