@@ -82,13 +82,14 @@ func (r *resumer) Do(ctx context.Context, op Op) Answer {
 	return Unknown(op, "no answer in time")
 }
 
-// Without late answers, these 6 outages would cost more than 300 starts.
+// Without late answers, these 6 outages would cost more than 300 starts. With them, a spare
+// starts in each second of an outage, and one or two more by the order of clients at its ends.
 func TestPool_LateAnswers(t *testing.T) {
 	for _, c := range []struct {
 		f      string
 		silent bool
 		starts int // at most, beyond those of Open
-	}{{history.Write, false, 20}, {history.Read, false, 20}, {history.Write, true, 60}} {
+	}{{history.Write, false, 30}, {history.Read, false, 30}, {history.Write, true, 90}} {
 		synctest.Test(t, func(t *testing.T) {
 			all := &outages{t: t, silent: c.silent, served: make(map[history.Process]time.Duration)}
 			kind, _ := Find("register")
