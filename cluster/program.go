@@ -78,6 +78,8 @@ type Port struct {
 	Numbers map[string]int
 	// At are the nodes that must open the port to be ready; empty: all.
 	At []string
+	// UDP ports are only for other nodes, and no readiness check can ask them.
+	UDP bool
 }
 
 // ClientPort is the name of the port at which a system serves its clients.
@@ -175,15 +177,16 @@ func (p Program) Check() error {
 			wrong("cannot build the image of the nodes: %w", err)
 		}
 	}
-	names, numbers := map[string]bool{}, map[int]bool{}
+	names, numbers := map[string]bool{}, map[string]bool{}
 	for _, port := range p.Ports {
 		if port.Name == "" || names[port.Name] {
 			wrong("the program has two ports named %q, or one without a name", port.Name)
 		}
-		if port.Number != 0 && numbers[port.Number] {
+		number := fmt.Sprint(port.Number, port.UDP)
+		if port.Number != 0 && numbers[number] {
 			wrong("two ports of the program have the number %d", port.Number)
 		}
-		names[port.Name], numbers[port.Number] = true, true
+		names[port.Name], numbers[number] = true, true
 	}
 	if port, _, _ := strings.Cut(p.Ready.HTTP, "/"); p.Ready.HTTP != "" && !names[port] {
 		wrong("the readiness check asks port %q, which the program does not have", port)

@@ -15,8 +15,8 @@ import (
 	"schism/internal/pending"
 )
 
-// Readiness is the readiness check of a node. All ports must accept connections, whatever else is
-// checked. The zero value checks only that, and waits for a minute at most.
+// Readiness is the readiness check of a node. All TCP ports must accept connections, whatever else
+// is checked. The zero value checks only that, and waits for a minute at most.
 type Readiness struct {
 	// Setup comes before the rest: without it, the node may never be ready. It returns nil when
 	// nothing is left to do on this node.
@@ -125,10 +125,10 @@ func (p Program) CheckReady(ctx context.Context, c Cluster, node string) error {
 	return nil
 }
 
-// portsAt returns the ports that a node must open.
+// portsAt returns the ports at which a node must accept connections.
 func (p Program) portsAt(node string) []Port {
 	return slices.DeleteFunc(slices.Clone(p.Ports), func(port Port) bool {
-		return len(port.At) > 0 && !slices.Contains(port.At, node)
+		return port.UDP || len(port.At) > 0 && !slices.Contains(port.At, node)
 	})
 }
 

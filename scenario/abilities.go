@@ -49,7 +49,11 @@ func (s *Scenario) wayOut(missing, otherwise string) string {
 func checkRuntime(s *Scenario, d *strictyaml.Document) {
 	c, program := &s.Cluster, s.Cluster.Options.Program("schism")
 	fixed := slices.IndexFunc(program.Ports, func(p cluster.Port) bool { return p.Number != 0 })
+	udp := slices.IndexFunc(program.Ports, func(p cluster.Port) bool { return p.UDP && p.Name == s.clientPortName() })
 	switch names := networkNames(); {
+	case udp >= 0:
+		d.Errorf("clients need a port for TCP; /udp is for ports between the nodes", []any{c},
+			"the port %s is for UDP", program.Ports[udp].Name)
 	case c.network != "" && !slices.Contains(names, c.network):
 		d.Errorf(strictyaml.DidYouMean(c.network, names), []any{&c.network, c}, "unknown network %q", c.network)
 	case c.Runtime != "process":

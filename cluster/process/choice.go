@@ -23,12 +23,14 @@ const (
 )
 
 // For returns the runtime with the network that a program needs, if Network is empty. Fixed ports
-// need namespaces. A program that may rely on the network of the machine gets proxies.
+// and UDP need namespaces. A program that may rely on the network of the machine gets proxies.
 func (r Runtime) For(p cluster.Program, nodes []string) Runtime {
 	switch {
 	case r.Network != "":
 	case fixedPort(p) != 0:
 		r.Network, r.Why = Namespaces, fmt.Sprint("the fixed port ", fixedPort(p))
+	case udpPort(p) != "":
+		r.Network, r.Why = Namespaces, "the UDP port "+udpPort(p)
 	case r.Agent != "":
 		if why := needsMachine(p, nodes); why != "" {
 			r.Network, r.Why = Proxies, why+"; `network: namespaces` under cluster overrides this"
@@ -43,6 +45,14 @@ func fixedPort(p cluster.Program) (number int) {
 		number = cmp.Or(number, port.Number)
 	}
 	return number
+}
+
+// udpPort returns the name of a port for UDP, or "".
+func udpPort(p cluster.Program) string {
+	if i := slices.IndexFunc(p.Ports, func(port cluster.Port) bool { return port.UDP }); i >= 0 {
+		return p.Ports[i].Name
+	}
+	return ""
 }
 
 // addressLike matches an IPv4 address, the host of a URL, and a name with a port. The host is the

@@ -38,6 +38,9 @@ func (c *running) connect(ctx context.Context, r Runtime) error {
 	if port := fixedPort(c.spec.Program); port != 0 {
 		return fmt.Errorf("with proxies, all nodes share 127.0.0.1, so they cannot all listen on port %d", port)
 	}
+	if name := udpPort(c.spec.Program); name != "" {
+		return fmt.Errorf("the port %s is for UDP, which proxies do not carry: use namespaces or containers", name)
+	}
 	if c.network, err = newNetwork(c.spec.Nodes, c.spec.Program.Ports, c.Address); err != nil {
 		return err
 	}

@@ -200,3 +200,24 @@ func TestFor(t *testing.T) {
 		}
 	}
 }
+
+// A port for UDP needs no listener for TCP, and may have the number of one. A node learns its own
+// address by connecting a UDP socket, which sends nothing.
+func TestNamespaces_UDP(t *testing.T) {
+	clustertest.Parallel(t)
+	p := clustertest.Program(t)
+	p.Ports[1].Number = service(t, "127.0.0.1")
+	p.Ports = append(p.Ports, cluster.Port{Name: "gossip", Peer: true, UDP: true},
+		cluster.Port{Name: "both", Peer: true, UDP: true, Number: p.Ports[1].Number})
+	c := launch(t, p, func(cluster.View) {})
+	if r := clustertest.At(c, "n1").Ask(t, "n2", "hello", time.Minute); r.Answer != "n2 hello" {
+		t.Errorf("n1 asked n2: %+v", r)
+	}
+	bash := testenv.NeedProgram(t, "tools", "bash")
+	for port, connects := range map[string]bool{"80": true, "53": false} {
+		_, err := c.Exec(t.Context(), "n1", []string{bash, "-c", ": >/dev/udp/192.0.2.1/" + port})
+		if (err == nil) != connects {
+			t.Errorf("port %s: %v", port, err)
+		}
+	}
+}

@@ -67,6 +67,9 @@ func (n *node) at(ip netip.Addr, port uint16) place {
 // findHidden finds the fixed ports at which the helper cannot listen on the machine.
 func (n *node) findHidden() error {
 	for i, p := range n.Ports {
+		if p.UDP {
+			continue
+		}
 		l, err := listen(netip.AddrPortFrom(n.IP, p.Number))
 		switch {
 		case err == nil:
@@ -87,7 +90,7 @@ func (n *node) shareLocalhost(all []member, services []netip.AddrPort) {
 	var forwards []forward
 	for _, m := range all {
 		for _, p := range m.Ports {
-			if m.IP != n.IP && p.Number == p.Reserved {
+			if m.IP != n.IP && p.Number == p.Reserved && !p.UDP {
 				forwards = append(forwards, forward{n.at(localhost, p.Number), n.at(m.IP, p.Number)})
 			}
 		}

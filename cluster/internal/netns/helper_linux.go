@@ -110,7 +110,9 @@ func (n *node) obey(do string, sockets int) bool {
 		var life context.Context
 		life, n.close = context.WithCancel(context.Background())
 		for _, p := range n.Ports {
-			n.serving.Go(func() { n.serve(life, p) })
+			if !p.UDP {
+				n.serving.Go(func() { n.serve(life, p) })
+			}
 		}
 	}
 	return true

@@ -52,6 +52,7 @@ type port struct {
 	Reserved uint16
 	// Hidden means that the machine cannot have the node's address with this Number.
 	Hidden bool
+	UDP    bool // nothing is forwarded to it
 }
 
 // built is the helper's first answer.
@@ -110,7 +111,7 @@ func Start(
 		for _, p := range spec.Program.Ports {
 			free := reserved(node.Name, p.Name)
 			number := cmp.Or(p.Numbers[node.Name], p.Number, free)
-			m.Ports = append(m.Ports, port{Name: p.Name, Number: uint16(number), Reserved: uint16(free)})
+			m.Ports = append(m.Ports, port{Name: p.Name, Number: uint16(number), Reserved: uint16(free), UDP: p.UDP})
 		}
 		node.Addresses, members = map[string]netip.Addr{"bridge": m.IP}, append(members, m)
 	}

@@ -122,6 +122,21 @@ func configure(m member, all []member) error {
 		errs = append(errs, netlink.NeighAdd(&netlink.Neigh{LinkIndex: eth.Attrs().Index, State: netlink.NUD_PERMANENT,
 			IP: other.IP.AsSlice(), HardwareAddr: mac(other.IP)}))
 	}
+	_ = pretendRoute(eth) // a kernel may lack rules, and few programs need this
+	return errors.Join(errs...)
+}
+
+// pretendRoute lets a UDP socket connect to any address, although its datagrams arrive nowhere.
+// Many programs learn their own address so, and exit if that fails. DNS must still fail at once.
+func pretendRoute(eth netlink.Link) error {
+	const table, dns = 100, 53
+	errs := []error{netlink.RouteAdd(&netlink.Route{LinkIndex: eth.Attrs().Index, Table: table,
+		Dst: &net.IPNet{IP: net.IPv4zero, Mask: net.CIDRMask(0, 32)}, Scope: netlink.SCOPE_LINK})}
+	for _, ports := range []netlink.RulePortRange{{Start: 1, End: dns - 1}, {Start: dns + 1, End: 65534}} {
+		rule := netlink.NewRule()
+		rule.Priority, rule.Table, rule.IPProto, rule.Dport = 40000, table, unix.IPPROTO_UDP, &ports // after the main table
+		errs = append(errs, netlink.RuleAdd(rule))
+	}
 	return errors.Join(errs...)
 }
 
