@@ -6,6 +6,7 @@ package clients
 import (
 	"context"
 	"errors"
+	"io"
 	"maps"
 	"net"
 	"net/url"
@@ -133,6 +134,10 @@ type Run struct {
 	// Consumers is true if the clients take messages from queues. Even an idle connection may then
 	// take some.
 	Consumers bool
+	// Tried is true if a Checkup follows Setup, which then need not try the clients itself.
+	Tried bool
+	// Stderr takes a copy of the messages of client programs. It may be nil.
+	Stderr io.Writer
 }
 
 // Session makes the clients of one run.

@@ -2,6 +2,7 @@ package clients
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -18,6 +19,10 @@ const (
 	setupPause = 200 * time.Millisecond
 )
 
+// ErrUnsupported is in the error of a node that lacks what a driver needs. SetUp gives up at once
+// if all nodes do.
+var ErrUnsupported = errors.New("this driver does not fit the system")
+
 // SetUp prepares a system through the first node that accepts it. setup returns again if the error
 // may pass.
 func SetUp(
@@ -28,12 +33,16 @@ func SetUp(
 	end, _ := ctx.Deadline() // on a busy machine, ctx ends later
 	var count reasons.Count  // of all attempts: the last one may only meet nodes that do not lead
 	for first := true; ; first = false {
+		unsupported := 0
 		for _, n := range nodes {
 			again, err := setup(ctx, n)
 			if err == nil {
 				return nil
 			}
-			if !again {
+			if errors.Is(err, ErrUnsupported) {
+				unsupported++
+			}
+			if !again || unsupported == len(nodes) {
 				return fmt.Errorf("%s: %w", n.Name, err)
 			}
 			if first || ctx.Err() == nil && time.Now().Before(end) { // else it only says that the time is over

@@ -21,7 +21,8 @@ type Job struct {
 	Scenario []byte   // with everything chosen
 	Args     []string // more arguments of schism run
 	Nodes    Program
-	Binary   string // schism on this machine
+	Files    []string // that the run reads, at the same paths as on this machine
+	Binary   string   // schism on this machine
 	// Static returns the path of a build of binary that runs on any Linux of this architecture.
 	Static func(ctx context.Context, binary, architecture string, log func(string, ...any)) (string, error)
 

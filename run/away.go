@@ -49,7 +49,7 @@ func (r *run) runAway(ctx context.Context, there cluster.Remote) (*Outcome, erro
 	job := cluster.Job{
 		Run: runID(time.Now()), Place: r.s.Cluster.Kubernetes, Scenario: text,
 		Nodes: r.s.Cluster.Options.Program(r.o.Binary), Binary: r.o.Binary, Static: docker.Static,
-		Dir: string(r.dir), Progress: receive(r.o.Progress),
+		Files: r.s.RequestFiles(), Dir: string(r.dir), Progress: receive(r.o.Progress),
 	}
 	if r.o.StopOnAnomaly {
 		job.Args = append(job.Args, "--stop-on-anomaly")

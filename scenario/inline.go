@@ -24,12 +24,23 @@ func hasRequests(fields []strictyaml.Field) bool {
 func (s *Scenario) completeRequests() {
 	if client, ok := s.Client.Options.(*inline.Driver); ok {
 		client.Model, client.Mix = s.ModelName(), s.Workload.Mix.byF()
+		s.Cluster.questions.Share(client)
 	}
 	for _, a := range s.Asks() {
 		if state := s.Cluster.questions.State; state != nil && a.Name != "" {
 			state.Asks = append(state.Asks, a.Name)
 		}
 	}
+}
+
+// RequestFiles returns the files of this machine that the requests need: for TLS and for gRPC.
+func (s *Scenario) RequestFiles() []string {
+	files := s.Cluster.questions.Files()
+	if client, ok := s.Client.Options.(*inline.Driver); ok {
+		files = append(files, client.Files()...)
+	}
+	slices.Sort(files)
+	return slices.Compact(files)
 }
 
 // checkRequests reports mistakes in the requests of the client and of the cluster.
@@ -75,7 +86,7 @@ func (g *schemer) questions(properties schema) {
 			properties[name] = request
 			continue
 		}
-		request.(schema)["properties"].(schema)["port"] = nameOrNumber()
+		allowNumbers(request.(schema))
 		properties[name] = schema{"anyOf": []any{properties[name], request}}
 	}
 }
@@ -83,7 +94,7 @@ func (g *schemer) questions(properties schema) {
 // commandOr is a command, or the fields of a request.
 func (g *schemer) commandOr(t reflect.Type) schema {
 	request := g.structure(t)
-	request["properties"].(schema)["port"] = nameOrNumber()
+	allowNumbers(request)
 	return schema{"anyOf": []schema{g.of(reflect.TypeFor[templates.Command]()), request}}
 }
 
@@ -96,3 +107,9 @@ func (g *schemer) requests() schema {
 }
 
 func nameOrNumber() schema { return schema{"type": []string{"integer", "string"}} }
+
+// allowNumbers widens the fields of a question that hold a word or a number.
+func allowNumbers(question schema) {
+	properties := question["properties"].(schema)
+	properties["port"], properties["take"] = nameOrNumber(), nameOrNumber()
+}

@@ -148,6 +148,14 @@ func (g *schemer) own(t reflect.Type) (schema, bool) {
 		return g.commandOr(t), true
 	case reflect.TypeFor[inline.Conditions]():
 		return oneOrMore(schema{"type": []string{"string", "integer", "boolean", "null"}}), true
+	case reflect.TypeFor[inline.Operation]():
+		step := g.structure(reflect.TypeFor[inline.Step]())
+		step["properties"].(schema)["take"] = nameOrNumber()
+		return oneOrMore(step), true
+	case reflect.TypeFor[inline.Command]():
+		return oneOrMore(schema{"type": []string{"string", "number", "boolean"}}), true
+	case reflect.TypeFor[inline.Files]():
+		return oneOrMore(schema{"type": "string"}), true
 	case reflect.TypeFor[clients.TLS]():
 		return g.structure(t), true
 	case reflect.TypeFor[program.Path]():
@@ -385,7 +393,9 @@ func portsSchema() schema {
 	return schema{
 		"description": "{client: 4222, peer: 6222}, or [client, peer] if templates give the program its ports",
 		"anyOf": []schema{
-			{"type": "object", "minProperties": 1, "additionalProperties": port()},
+			{"type": "object", "minProperties": 1, "additionalProperties": schema{
+				"anyOf": []schema{port(), pattern(`^[0-9]+/(udp|tcp)$`, "a port with its protocol: 7946/udp")},
+			}},
 			{"type": "array", "minItems": 1, "items": schema{"type": "string"}},
 		},
 	}

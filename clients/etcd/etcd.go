@@ -80,7 +80,31 @@ func (*Driver) StoresPadding() {}
 // Start returns an error if the files of TLS cannot be read.
 func (d *Driver) Start(clients.Run) (clients.Session, error) {
 	_, err := d.TLS.Config()
-	return clients.Alone(d), err
+	return session{d}, err
+}
+
+type session struct{ *Driver }
+
+func (session) Close() {}
+
+// probeTime limits the question of Setup to one member.
+const probeTime = 2 * time.Second
+
+// Setup returns an error if no member has the JSON gateway. Systems with the API of etcd often have
+// only gRPC. All other errors are left to the operations.
+func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
+	return clients.SetUp(ctx, nodes, func(ctx context.Context, n cluster.Node) (again bool, _ error) {
+		ctx, cancel := context.WithTimeout(ctx, probeTime)
+		defer cancel()
+		c := s.Dial(n).(*client)
+		defer c.Close()
+		status, _, err := jsonhttp.Post(ctx, c.http, c.url+"/v3/maintenance/status", []byte("{}"), new(struct{}))
+		if status != http.StatusNotFound && !strings.Contains(fmt.Sprint(err), "malformed HTTP") {
+			return false, nil
+		}
+		return true, fmt.Errorf("%w: it needs the JSON gateway at /v3; describe the requests under client, "+
+			"such as read: {grpc: KV/Range, ...}", clients.ErrUnsupported)
+	})
 }
 
 // Dial makes a client of one member.

@@ -11,8 +11,6 @@ import (
 	"schism/clients"
 	"schism/clients/internal/trial"
 	"schism/cluster"
-	"schism/history"
-	"schism/internal/reasons"
 	"schism/workload"
 )
 
@@ -32,18 +30,14 @@ type Checkup struct {
 	// Deprecated: Use Node.
 	Address string
 
-	program *program
-	id      int64
-	wrong   int
-	served  bool
-	refused reasons.Count
+	result trial.Result
 }
 
 // Refusals returns the main reasons that the program gave for fail and info.
-func (c *Checkup) Refusals() string { return c.refused.ByNode() }
+func (c *Checkup) Refusals() string { return c.result.Refusals.ByNode() }
 
 // Served reports whether any operation took effect.
-func (c *Checkup) Served() bool { return c.served }
+func (c *Checkup) Served() bool { return c.result.Served }
 
 // Run sends each kind of operation that the workload has, and returns how many answers were not as
 // those of a correct client and a correct system must be.
@@ -54,101 +48,58 @@ func (c *Checkup) Run(ctx context.Context) (wrong int, err error) {
 	if err := c.Driver.find(); err != nil {
 		return 0, err
 	}
-	s := newSession(c.Driver, clients.Run{})
-	s.log.copy = c.Stderr
+	t := &trial.Checkup{Kind: c.Workload, Queue: "x", Timeout: c.Timeout} // a program may have to know the queue
+	s := newSession(c.Driver, clients.Run{Report: t.Report, Stderr: c.Stderr})
 	defer s.Close()
-	first, spoilt := true, false
-	const queue = "x" // a program may have to know the names of queues
-	for _, t := range trial.All(c.Workload, queue, time.Now()) {
-		if t.Then && spoilt {
-			continue
-		}
-		if c.program == nil {
-			if c.program, err = s.start(c.Node); err != nil {
-				return 0, err
-			}
-			if !c.begin(ctx, first) {
-				return c.wrong, ctx.Err()
-			}
-			first = false
-		}
-		before := c.wrong
-		c.try(ctx, t)
-		spoilt = c.wrong > before
+	first := &client{session: s, node: c.Node, transcript: c.Out}
+	defer first.Close()
+	if err := first.prepare(ctx); err != nil {
+		fmt.Fprintf(c.Out, "  ✗ %v\n", err)
+		return 1, ctx.Err()
 	}
-	return c.wrong, ctx.Err()
+	t.Dial = func(cluster.Node) workload.Client { return first }
+	c.result = t.At(ctx, c.Node, 0)
+	fmt.Fprint(c.Out, c.result.Transcript)
+	return c.result.Wrong, ctx.Err()
 }
 
-// begin connects the program, and lets the first one prepare the system.
-func (c *Checkup) begin(ctx context.Context, first bool) bool {
-	requests := []string{"open"}
-	if first {
-		requests = append(requests, "setup")
+// prepare connects, and repeats setup as a run does. It prints only the first attempt.
+func (c *client) prepare(ctx context.Context) error {
+	if err := c.connect(ctx); err != nil {
+		return fmt.Errorf("%w; without ok to open, a run sends no operation", err)
 	}
-	for _, f := range requests {
-		r, err := c.ask(ctx, request{F: f}, openTime)
-		if err == nil && r.Type != history.OK {
-			err = fmt.Errorf("without ok to %s, a run sends no operation", f)
-		}
-		if err != nil {
-			c.complain(err)
-			return false
-		}
-	}
-	return true
+	return clients.SetUp(ctx, []cluster.Node{c.node}, func(ctx context.Context, _ cluster.Node) (again bool, err error) {
+		err = c.command(ctx, "setup")
+		c.transcript = nil
+		return errors.As(err, new(refusal)), err
+	})
 }
 
-// try sends one operation. A program is replaced when a run would replace it.
-func (c *Checkup) try(ctx context.Context, t trial.Trial) {
-	r, err := c.ask(ctx, operation(t.Op), c.Timeout)
-	var a workload.Answer
-	if err == nil {
-		a, err = r.answer(t.Op, new(words))
-	}
-	if err != nil || r.Type == history.Info {
-		c.program.end()
-		c.program = nil
-	}
-	c.served = c.served || err == nil && a.Kind == history.OK
-	switch {
-	case err != nil:
-		c.complain(err)
-	case r.Node != nil && r.answeredBy(c.Node, c.Driver.port()) == "" && len(c.Node.Cluster.Nodes()) > 1:
-		c.complain(fmt.Errorf("there is no node %v: write a name or an address of SCHISM_NODES", r.Node))
-	case t.Judge(a) != nil:
-		c.complain(t.Judge(a))
-	}
-}
+// Transcribe implements trial.Transcriber.
+func (c *client) Transcribe(w io.Writer) { c.transcript = w }
 
-// ask prints the request and the answer as they are.
-func (c *Checkup) ask(ctx context.Context, r request, timeout time.Duration) (reply, error) {
-	c.id++
-	r.ID = c.id
-	fmt.Fprintf(c.Out, "→ %s", r.encode())
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
+// askAloud is ask with a transcript. It also looks for mistakes that a run would notice late, or
+// not at all.
+func (c *client) askAloud(ctx context.Context, r request) (reply, error) {
+	fmt.Fprintf(c.transcript, "→ %s", r.encode())
 	line, err := c.program.ask(ctx, r.encode())
 	if errors.Is(err, errSilent) {
-		err = fmt.Errorf("no answer within %v; does the program flush its standard output?", timeout)
+		fmt.Fprintln(c.transcript, "  does the program flush its standard output?")
 	}
 	if err != nil {
 		return reply{}, err
 	}
-	fmt.Fprintf(c.Out, "← %s\n", excerptOf(bytes.TrimSpace(line), 300))
+	fmt.Fprintf(c.transcript, "← %s\n", excerptOf(bytes.TrimSpace(line), 300))
 	answer, err := decode(line, r.ID)
-	if err == nil && answer.Type != history.OK {
-		c.refused.Add("", "", answer.reason())
-	}
 	c.program.hear()
-	if err == nil && c.program.unasked() != nil {
+	switch several := len(c.node.Cluster.Nodes()) > 1; {
+	case err != nil:
+	case c.program.unasked() != nil:
 		err = broke("it wrote more than one line: %s", excerpt(c.program.unasked()))
+	case answer.Node != nil && answer.answeredBy(c.node, c.session.driver.port()) == "" && several:
+		err = broke("there is no node %v: write a name or an address of SCHISM_NODES", answer.Node)
 	}
 	return answer, err
-}
-
-func (c *Checkup) complain(err error) {
-	c.wrong++
-	fmt.Fprintf(c.Out, "  ✗ %v\n", err)
 }
 
 // At returns the node that serves clients at an address.

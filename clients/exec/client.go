@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"schism/clients"
@@ -27,6 +28,8 @@ type client struct {
 	late    bool     // the program owes the answer to the last request
 	failed  error    // of the last Open; the next operation reports it
 	id      int64    // of the last request
+
+	transcript io.Writer // takes the requests and answers of a checkup; else nil
 }
 
 // refusal is a definite fail of a request that is no operation. The program lives on.
@@ -180,7 +183,9 @@ func (c *client) Do(ctx context.Context, op workload.Op) workload.Answer {
 // ask sends a request and reads its answer.
 func (c *client) ask(ctx context.Context, r request) (reply, error) {
 	c.id++
-	r.ID = c.id
+	if r.ID = c.id; c.transcript != nil {
+		return c.askAloud(ctx, r)
+	}
 	line, err := c.program.ask(ctx, r.encode())
 	if err != nil {
 		return reply{}, err

@@ -32,7 +32,7 @@ type session struct {
 }
 
 func newSession(d *Driver, r clients.Run) *session {
-	s := &session{driver: d, run: r, log: &log{dir: r.Dir}, running: make(map[*program]bool)}
+	s := &session{driver: d, run: r, log: &log{dir: r.Dir, copy: r.Stderr}, running: make(map[*program]bool)}
 	if d.Image != "" {
 		s.id, s.network = strconv.FormatUint(rand.Uint64(), 36), sharedNetwork()
 	}

@@ -4,19 +4,27 @@
 package inline
 
 import (
+	"context"
+
 	"schism/clients/internal/inline"
+	"schism/clients/internal/protos"
 	"schism/cluster"
 )
 
 type (
 	Action     = inline.Action
+	Command    = inline.Command
 	Conditions = inline.Conditions
+	Detected   = inline.Detected
 	Driver     = inline.Driver
+	Files      = inline.Files
 	Members    = inline.Members
 	NotFound   = inline.NotFound
 	Offer      = inline.Offer
+	Operation  = inline.Operation
 	Question   = inline.Question
 	Questions  = inline.Questions
+	Step       = inline.Step
 )
 
 // Requests returns the fields of a client that describe a request.
@@ -24,3 +32,9 @@ func Requests() []string { return inline.Requests() }
 
 // FindNode returns the node that an answer of n names, or "" if it fits no node, or several.
 func FindNode(n cluster.Node, answer string) (string, error) { return inline.FindNode(n, answer, "") }
+
+// ProtoFiles returns the files of a proto, with those that they import.
+func ProtoFiles(named []string) []string { return protos.Needed(named) }
+
+// Detect finds the protocol at an address, with requests that change nothing.
+func Detect(ctx context.Context, address string) Detected { return inline.Detect(ctx, address) }

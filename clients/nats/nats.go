@@ -85,7 +85,7 @@ func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
 			err = fmt.Errorf("no leader of JetStream has created the stream within %v", attemptTime)
 		}
 		if enabled, _ := c.conn.ConnectedServerJetStream(); !enabled && errors.Is(err, nats.ErrNoResponders) {
-			err = errors.New("the server runs without JetStream: start it with --jetstream")
+			err = fmt.Errorf("%w: the server runs without JetStream: start it with --jetstream", clients.ErrUnsupported)
 		}
 		return true, err
 	})

@@ -17,6 +17,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/lazy"
 	"schism/workload"
 )
 
@@ -74,8 +75,38 @@ func (*Driver) StoresPadding() {}
 // Start returns an error if the files of TLS cannot be read.
 func (d *Driver) Start(clients.Run) (clients.Session, error) {
 	_, err := d.TLS.Config()
-	return clients.Alone(d), err
+	return session{d}, err
 }
+
+type session struct{ *Driver }
+
+func (session) Close() {}
+
+// probeTime limits the questions of Setup to one server.
+const probeTime = 2 * time.Second
+
+// Setup returns an error if no server has transactions. Many systems speak only a part of the
+// protocol. All other errors are left to the operations.
+func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
+	return clients.SetUp(ctx, nodes, func(ctx context.Context, n cluster.Node) (again bool, _ error) {
+		ctx, cancel := context.WithTimeout(ctx, probeTime)
+		defer cancel()
+		conn, err := s.connect(ctx, n.Address(cluster.ClientPort))
+		if err != nil {
+			return false, nil
+		}
+		defer conn.Close()
+		_, err = redis.DoContext(conn, ctx, "MULTI")
+		if err == nil || s.Reads == "any" || !unknown().MatchString(err.Error()) {
+			return false, nil
+		}
+		return true, fmt.Errorf("%w: it needs transactions, and MULTI gets %q; describe the commands under client, "+
+			`such as read: {resp: "GET {{.Key}}"}`, clients.ErrUnsupported, err)
+	})
+}
+
+// unknown matches the errors for a command that a server lacks, and for another protocol.
+var unknown = lazy.Regexp(`(?i)unknown|unsupported|not (supported|implemented)|unexpected response line`)
 
 // Dial makes a client of one server.
 func (d *Driver) Dial(n cluster.Node) workload.Client {

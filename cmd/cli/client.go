@@ -1,17 +1,20 @@
 package cli
 
 import (
-	"bytes"
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"schism/clients"
 	"schism/clients/exec"
 	"schism/clients/inline"
 	"schism/cluster"
@@ -19,13 +22,14 @@ import (
 	"schism/history"
 	"schism/internal/pending"
 	"schism/run"
+	"schism/scenario"
 	"schism/workload"
 )
 
 func clientCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "client",
-		Short: "Check a client program in any language",
+		Short: "Check the client of a scenario, or a program in any language",
 		Args:  cobra.NoArgs,
 	}
 	cmd.AddCommand(clientCheckCommand())
@@ -36,16 +40,18 @@ func clientCheckCommand() *cobra.Command {
 	var name, address string
 	var operations []string
 	var timeout time.Duration
+	var f runFlags
+	var variant string
 	cmd := &cobra.Command{
 		Use:   `check {SCENARIO | "COMMAND" --addr HOST:PORT}`,
-		Short: "Send each kind of operation to a client program and check its answers",
-		Long: `Start a client program as a run does, and send it each kind of operation in the mix,
-including the first operations on a new key. Each request and answer is printed, followed by
-any problem with it. This also works for a scenario that describes the requests itself.
+		Short: "Send each kind of operation to each node, and check the answers",
+		Long: `Start the cluster of a scenario without faults, prepare it as a run does, and send each kind
+of operation in the mix, including the first operations on a new key. Each request and answer
+is printed, followed by any problem with it. One node must serve all operations. The others
+may refuse them, as followers do, but must give no wrong result.
 
-Given a scenario, schism starts its cluster without faults and removes it afterwards. Or give
-the program's command, and with --addr a node that you started yourself. The check writes a
-few new keys there, or messages to the queue x.
+Or give the command of a client program, and with --addr a node that you started yourself.
+The check writes a few new keys there, or messages to the queue x.
 
 Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes the protocol.`,
 		Example: `  schism client check db.yaml
@@ -53,15 +59,25 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: scenarioFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			c := &exec.Checkup{Timeout: timeout, Out: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
-			if ext := filepath.Ext(args[0]); (ext == ".yaml" || ext == ".yml") && !strings.Contains(args[0], " ") {
+			if isYAML(args[0]) && !strings.Contains(args[0], " ") {
 				for _, flag := range []string{"addr", "workload", "operations"} {
 					if cmd.Flags().Changed(flag) {
 						return fmt.Errorf("--%s is for a command: the scenario %s says it", flag, args[0])
 					}
 				}
-				return checkWithCluster(cmd, args[0], c)
+				pending.Next(cmd.Context(), "the scenario to load")
+				s, err := loadScenario(args[0], variant, f.set...)
+				if err != nil {
+					return err
+				}
+				return checkWithCluster(cmd, s, f.options, timeout)
 			}
+			for _, flag := range []string{"set", "runtime", "variant"} {
+				if cmd.Flags().Changed(flag) {
+					return fmt.Errorf("--%s is for a scenario, and %q is a command", flag, args[0])
+				}
+			}
+			c := &exec.Checkup{Timeout: timeout, Out: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
 			kind, ok := workload.Find(name)
 			if !ok {
 				hint := strictyaml.DidYouMean(name, workload.Names())
@@ -83,64 +99,53 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 	cmd.Flags().StringVar(&name, "workload", "register", "the workload whose operations are sent")
 	cmd.Flags().StringSliceVar(&operations, "operations", nil, "those that the program has, if not all: read,write")
 	cmd.Flags().StringVar(&address, "addr", "", "host:port of a node that serves clients")
-	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "how long to wait for each answer")
+	cmd.Flags().DurationVar(&timeout, "timeout", 10*time.Second, "how long to wait for each answer")
+	cmd.Flags().StringVar(&f.options.Runtime, "runtime", "",
+		"where the nodes run: auto, docker or process (default: from the scenario)")
+	cmd.Flags().StringArrayVar(&f.set, "set", nil,
+		"override a value in the scenario: --set workload.name=set; can be repeated")
+	cmd.Flags().StringVar(&variant, "variant", "", "the variant of the scenario")
 	completeWith(cmd, "workload", workload.Names)
+	completeWith(cmd, "runtime", runtimeChoices)
 	return cmd
 }
 
+func isYAML(name string) bool { return filepath.Ext(name) == ".yaml" || filepath.Ext(name) == ".yml" }
+
 // checkWithCluster checks the client of a scenario against its cluster.
-func checkWithCluster(cmd *cobra.Command, name string, c *exec.Checkup) error {
-	pending.Next(cmd.Context(), "the scenario to load")
-	s, err := loadScenario(name, "")
-	if err != nil {
-		return err
+func checkWithCluster(cmd *cobra.Command, s *scenario.Scenario, o run.Options, timeout time.Duration) error {
+	if cmp.Or(o.Runtime, s.Cluster.Runtime) == "kubernetes" {
+		return errors.New("client check cannot reach pods: add --runtime docker or --runtime process, " +
+			"or start a run, which begins with a check of the requests")
 	}
-	var check func([]cluster.Node) error
-	switch driver := s.Client.Options.(type) {
-	case *exec.Driver:
-		c.Driver = driver
-		check = func(nodes []cluster.Node) error { return checkEach(cmd, nodes, c) }
-	case *inline.Driver:
-		check = func(nodes []cluster.Node) error {
-			result, err := driver.Checkup(cmd.Context(), nodes, c.Timeout)
-			fmt.Fprint(cmd.OutOrStdout(), result.Transcript)
-			return report(cmd, c, result.Wrong, err, "")
-		}
-	default:
-		return fmt.Errorf("%s has no client program: schism talks to the system itself", name)
-	}
+	c := clients.Checkup{Driver: s.Client.Options, Timeout: timeout, Out: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr()}
 	c.Workload, _ = workload.Find(s.Workload.Name) // else there would be no scenario
 	c.Workload.Mix = s.Workload.Options().Mix
-	logs, err := os.MkdirTemp("", "schism-check-")
-	if err != nil {
-		return err
-	}
-	err = run.TryOut(cmd.Context(), s, run.Options{Out: logs, Progress: cmd.ErrOrStderr()}, check)
-	if err == nil || errors.As(err, new(exitStatus)) {
-		return errors.Join(err, os.RemoveAll(logs))
-	}
-	return fmt.Errorf("%w\n  the logs are in %s", err, logs)
+	o.Progress = cmd.ErrOrStderr()
+	return tryOut(cmd.Context(), s, o, true, func(writers []cluster.Node) error {
+		var nodes []cluster.Node
+		for _, name := range s.Layout().Serving(s.Nodes()) {
+			if !slices.Contains(s.Layout().Spares, name) {
+				nodes = append(nodes, cluster.Node{Name: name, Cluster: writers[0].Cluster})
+			}
+		}
+		wrong, err := c.Run(cmd.Context(), writers, nodes)
+		return report(cmd, c.Driver, c.Workload, wrong, err)
+	})
 }
 
-// checkEach checks a program against the first node that serves clients. Only the leader does so in
-// many systems, and schism may not know who leads.
-func checkEach(cmd *cobra.Command, nodes []cluster.Node, c *exec.Checkup) error {
-	for i, n := range nodes {
-		var printed bytes.Buffer
-		c := *c
-		c.Node, c.Out = n, &printed
-		wrong, err := c.Run(cmd.Context())
-		if err == nil && !c.Served() && i+1 < len(nodes) {
-			fmt.Fprintf(cmd.OutOrStdout(), "%s executes nothing; trying %s\n", n.Name, nodes[i+1].Name)
-			if why := c.Refusals(); why != "" {
-				fmt.Fprintf(cmd.OutOrStdout(), "  %s\n", why)
-			}
-			continue
-		}
-		_, _ = printed.WriteTo(cmd.OutOrStdout())
-		return report(cmd, &c, wrong, err, "")
+// tryOut is run.TryOut in a temporary folder, which stays after an error if keepLogs is true.
+func tryOut(
+	ctx context.Context, s *scenario.Scenario, o run.Options, keepLogs bool, use func([]cluster.Node) error,
+) error {
+	var err error
+	if o.Out, err = os.MkdirTemp("", "schism-check-"); err != nil {
+		return err
 	}
-	return nil // a cluster has nodes
+	if err = run.TryOut(ctx, s, o, use); err == nil || !keepLogs || errors.As(err, new(exitStatus)) {
+		return errors.Join(err, os.RemoveAll(o.Out))
+	}
+	return fmt.Errorf("%w\n  the logs are in %s", err, o.Out)
 }
 
 // nowhere is an address at which nothing listens.
@@ -161,28 +166,33 @@ func checkAt(cmd *cobra.Command, address string, c *exec.Checkup) error {
 	}
 	c.Node = exec.At(address)
 	wrong, err := c.Run(cmd.Context())
-	return report(cmd, c, wrong, err, absent)
+	if wrong > 0 && err == nil && absent != "" {
+		fmt.Fprintf(cmd.OutOrStdout(), "\nNot checked to the end: %s.\n", absent)
+		return exitStatus(1)
+	}
+	return report(cmd, c.Driver, c.Workload, wrong, err)
 }
 
-// report prints the result of a checkup. absent says why there was no node, if there was none.
-func report(cmd *cobra.Command, c *exec.Checkup, wrong int, err error, absent string) error {
-	out, client := cmd.OutOrStdout(), "program"
-	if c.Driver == nil {
-		client = "client"
+// report prints the result of a checkup.
+func report(cmd *cobra.Command, d clients.Driver, kind workload.Kind, wrong int, err error) error {
+	client, hint := "driver", ""
+	switch d := d.(type) {
+	case *exec.Driver:
+		if client = "program"; kind.Mix[history.CAS] > 0 {
+			hint = "If the store has no cas, add operations: [read, write] to the client in the scenario.\n"
+		}
+	case *inline.Driver:
+		if client = "client"; d.Check != nil && !*d.Check {
+			hint = "With check: false, a run begins anyway.\n"
+		}
 	}
 	switch {
 	case err != nil:
 		return err
-	case wrong == 0:
-		fmt.Fprintf(out, "\nAll answers are right. The %s is ready for the workload %s.\n", client, c.Workload.Name)
-		return nil
-	case absent != "":
-		fmt.Fprintf(out, "\nNot checked to the end: %s.\n", absent)
-	default:
-		fmt.Fprintf(out, "\nThe %s is not ready for a run; mistakes found: %d.\n", client, wrong)
-		if c.Driver != nil && c.Served() && c.Workload.Mix[history.CAS] > 0 {
-			fmt.Fprintln(out, "If the store has no cas, add operations: [read, write] to the client in the scenario.")
-		}
+	case wrong > 0:
+		fmt.Fprintf(cmd.OutOrStdout(), "\nThe %s is not ready for a run; mistakes found: %d.\n%s", client, wrong, hint)
+		return exitStatus(1)
 	}
-	return exitStatus(1)
+	fmt.Fprintf(cmd.OutOrStdout(), "\nAll answers are right. The %s is ready for the workload %s.\n", client, kind.Name)
+	return nil
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"schism/clients/inline"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/docker"
@@ -32,13 +33,17 @@ func initCommand() *cobra.Command {
 	var dir, example, client string
 	var force bool
 	cmd := &cobra.Command{
-		Use:   "init {[COMPOSE.yml] | MANIFESTS.yaml | --binary FILE | --image IMAGE | --system SYSTEM | --example NAME}",
+		Use: "init {[COMPOSE.yml] | MANIFESTS.yaml | --binary FILE [SUBCOMMAND] | --image IMAGE | " +
+			"--system SYSTEM | --example NAME}",
 		Short: "Write a scenario for your own database",
 		Long: `Write a commented scenario, with a partition and a kill. Each guess in it is marked
-with CHANGE. No cluster is started.
+with CHANGE.
 
 Given a binary, schism runs it with --help in a temporary folder, and guesses the command of
-a node from its flags. The scenario has the requests of the clients, for HTTP or for lines.
+a node from its flags. It looks into the subcommand that you name, or into one such as serve.
+The scenario has the requests of the clients: for HTTP, RESP, gRPC or JSON. Unless the help
+names HTTP or RESP, schism starts the nodes for a moment to find the protocol, and the methods
+of gRPC.
 
 For other systems without a driver, schism also writes client.py, a client program that you
 adapt. --client always writes one, in the given language.
@@ -50,12 +55,18 @@ chooses among the pods of their StatefulSets in the same way.
 
 Existing files are kept unless you add --force.`,
 		Example: `  schism init --binary ./store
+  schism init --binary ./store server
   schism init docker-compose.yml
   schism init docker-compose.yml --client java
   schism init --image nats:2.12.1
   schism init --system etcd
   schism init --example stale-read-local`,
-		Args:              cobra.MaximumNArgs(1),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if s.Binary != "" { // the words of a subcommand
+				return nil
+			}
+			return cobra.MaximumNArgs(1)(cmd, args)
+		},
 		ValidArgsFunction: scenarioFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if example != "" {
@@ -84,13 +95,17 @@ Existing files are kept unless you add --force.`,
 
 // inspect learns about the system from the one source that the user has named.
 func (s *starter) inspect(ctx context.Context, args []string, client, dir string) (err error) {
+	var subcommand []string
+	if s.Binary != "" && !slices.ContainsFunc(args, isYAML) {
+		subcommand, args = args, nil
+	}
 	named := cmp.Or(s.Binary, s.Image, s.System) != ""
 	if len(args) == 0 && !named {
 		if file := compose.FileIn("."); file != "" {
 			args = []string{file}
 		}
 	}
-	if (len(args) == 1) == named {
+	if (len(args) > 0) == named {
 		return errors.New("name one of these: a compose file, --binary, --image, --system or --example")
 	}
 	if client != "" {
@@ -102,7 +117,7 @@ func (s *starter) inspect(ctx context.Context, args []string, client, dir string
 	case len(args) == 1:
 		return s.fromCompose(ctx, args[0], dir)
 	case s.Binary != "":
-		return s.fromBinary(ctx, dir)
+		return s.fromBinary(ctx, subcommand, dir)
 	case s.Image != "":
 		return s.fromImage(ctx)
 	}
@@ -131,6 +146,9 @@ func (s *starter) write(out io.Writer, dir string, force bool) error {
 	if _, err := scenario.Load(file); err != nil {
 		open = append(open, err.Error())
 	}
+	if s.Trouble != "" {
+		open = append(open, "The guessed command starts no cluster yet: "+s.Trouble)
+	}
 	if len(open) > 0 {
 		fmt.Fprintf(out, "\nDecide about this before the first run:\n%s\n", strings.Join(open, "\n"))
 	}
@@ -151,10 +169,12 @@ func systemChoices() []string {
 
 // starter holds what the first scenario for a system depends on.
 type starter struct {
-	Name     string        // of the scenario
-	System   string        // that schism knows
-	Binary   string        // relative to the scenario
-	Guess    *commandGuess // from the help of the binary
+	Name     string          // of the scenario
+	System   string          // that schism knows
+	Binary   string          // relative to the scenario
+	Guess    *commandGuess   // from the help of the binary
+	Speaks   inline.Detected // what the nodes of the binary have shown
+	Trouble  string          // why they have shown nothing
 	Image    string
 	Ports    []int  // that the image exposes, in ascending order
 	PortsWhy string // why there are none

@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -10,11 +12,17 @@ import (
 
 // commandGuess is how a binary probably starts as a node, judging by its help.
 type commandGuess struct {
-	Arguments []guessedArgument
-	Peer      bool // it has a port for the other nodes beside that for clients
-	Addressed bool // a flag sets the port for clients
-	Clustered bool // a flag names other nodes
-	Joins     bool // the other nodes join the first one
+	Subcommand []string
+	Arguments  []guessedArgument
+	Peer       bool // it has a port for the other nodes beside that for clients
+	Addressed  bool // a flag sets the port for clients
+	Clustered  bool // a flag names other nodes
+	Joins      bool // the other nodes join the first one
+
+	Gossip bool // it has a third port, at which the nodes find each other
+
+	Protocol string // the field of its requests, such as resp
+	Sure     bool   // the flag for clients names the protocol
 
 	flags []helpFlag
 	id    string // the placeholder of list for the value of the flag that names a node
@@ -29,16 +37,37 @@ func guessCommand(help string) *commandGuess {
 	g.name()
 	folder := g.folder()
 	g.addresses()
+	if !g.Sure {
+		g.Protocol = cmp.Or(protocolIn(help), "http")
+	}
 	if !g.members() {
 		g.join()
 	}
-	if f, ok := g.find(`(raft-)?(bootstrap|init|new-cluster)`, true); ok {
+	if f, ok := g.find(`(`+forGossip+`)-(members|peers|nodes)`, false); ok && g.Gossip {
+		g.add(f, f.with(`{{list .Peers "{gossip}"}}`), "where the node finds the others")
+	}
+	if f, ok := g.find(`(raft-|cluster-)?(bootstrap|init|new)(-?cluster)?`, true); ok {
 		g.add(f, "{{if .Bootstraps}}"+f.name+"{{end}}", "only for the first start of n1")
 	}
 	if m := folderInUsage().FindStringSubmatch(help); m != nil && !folder {
 		g.add(helpFlag{name: m[1]}, "{{.Data}}", "the folder for the node's data")
 	}
 	return g
+}
+
+// protocolNames has the words by which a help names a protocol. The URL of any may begin with http.
+var protocolNames = []struct{ field, pattern string }{
+	{"resp", `redis|resp[23]?\b`}, {"grpc", `grpc`}, {"json", `json-?rpc`}, {"http", `http(?:[^:]|$)|rest\b`},
+}
+
+// protocolIn returns the first of protocolNames that a text has, or "".
+func protocolIn(text string) string {
+	for _, p := range protocolNames {
+		if regexp.MustCompile(`(?i)\b(` + p.pattern + `)`).MatchString(text) {
+			return p.field
+		}
+	}
+	return ""
 }
 
 // folderInUsage matches a last argument such as <data-dir>.
@@ -58,7 +87,7 @@ func (g *commandGuess) find(pattern string, isSwitch bool) (helpFlag, bool) {
 }
 
 func (g *commandGuess) name() {
-	f, ok := g.find(`(node|server|raft|replica|member|my|self)?-?(id|name|index)|node|me`, false)
+	f, ok := g.find(`(raft-)?(node|server|raft|replica|member|my|self|local)?-?(id|name|index)|node|me`, false)
 	switch {
 	case !ok || f.says(`address`) && f.is(`node|me`):
 	case f.is(`.*index|me`) || f.says(`\bindex\b|(0|zero)-(based|indexed)|(from|at) (0|zero)\b`):
@@ -78,30 +107,46 @@ func (g *commandGuess) folder() (found bool) {
 	if ok {
 		g.add(f, f.with("{{.Data}}"), "the folder for the node's data")
 	}
+	for _, other := range g.flags { // the nodes would share these, and no fault of the disk would reach them
+		if other.name != f.name && other.is(`.*(dir|directory|folder)`) && other.says(`default\W+(/|~|\$HOME)`) &&
+			!other.says(`\b(config|plugin|cert)`) {
+			g.add(other, other.with("{{.Data}}/"+other.words()), "another folder of the node")
+			ok = true
+		}
+	}
 	return ok
 }
 
 // The words in the name of a flag that sets an address.
 const (
-	forClients = `h|http|api|client|kv|rest|web|service`
-	forPeers   = `r|raft|peer|cluster|rpc|grpc|internal|replication|transport`
+	forClients = `h|http|api|client|kv|rest|web|service|public|redis|resp`
+	forPeers   = `r|raft|peer|cluster|internal|replication|transport`
+	forEither  = `rpc|grpc` // for clients, unless another flag is
+	forGossip  = `gossip|discovery|memberlist|serf`
 	ofAddress  = `addr|address|port|urls?|endpoint|listen|bind`
 	advertised = `adv|advertised?`
 )
 
 // addresses takes one flag for the address of each port, and one more that advertises it.
 func (g *commandGuess) addresses() {
-	taken := make(map[string]bool)
-	for _, f := range g.flags {
-		known := f.is(`((` + strings.Join([]string{forClients, forPeers, ofAddress, advertised}, "|") +
+	all := slices.DeleteFunc(slices.Clone(g.flags), func(f helpFlag) bool {
+		known := f.is(`((` + strings.Join([]string{forClients, forPeers, forEither, forGossip, ofAddress, advertised}, "|") +
 			`|initial|node|server|self|my|local|db)-?)+`)
 		address := f.is(`.*(`+ofAddress+`).*|http|api|raft|g?rpc`) || f.says(`\b(address|port)\b`)
-		if !known || !address || f.value == "" || f.is(members) {
-			continue
-		}
+		return !known || !address || f.value == "" || f.is(members)
+	})
+	served := slices.ContainsFunc(all, func(f helpFlag) bool { return f.names(forClients) })
+	apart := slices.ContainsFunc(all, func(f helpFlag) bool { return f.is(`(listen-|bind-)?port`) })
+	taken := make(map[string]bool)
+	for _, f := range all {
 		port, meaning := "client", "where the node serves clients"
-		if f.is(`(.*-)?(`+forPeers+`)(`+ofAddress+`)?(-.*)?`) || !f.is(`(.*-)?(`+forClients+`)(`+ofAddress+`)?(-.*)?`) &&
-			f.says(`\b(raft|peers?|internal|replication|inter-node)\b`) {
+		switch {
+		case apart && f.is(`((listen|bind)-?)?(addr|address|listen|bind)`) && !f.says(`:\d|:port`):
+			port, meaning = "", "the node's IP address"
+		case f.names(forGossip):
+			port, meaning = "gossip", "where the nodes find each other"
+		case f.names(forPeers), served && f.names(forEither),
+			!f.names(forClients) && f.says(`\b(raft|peers?|internal|replication|inter-node)\b`):
 			port, meaning = "peer", "where the node listens to other nodes"
 		}
 		if f.is(`(.*-)?(` + advertised + `)(-.*)?`) {
@@ -111,10 +156,17 @@ func (g *commandGuess) addresses() {
 			continue
 		}
 		value := scheme(f) + `{{.Addr "` + port + `"}}`
-		if f.is(`.*port`) && !f.is(`.*transport`) {
+		if port == "" {
+			value = "{{.Host}}"
+		} else if f.is(`.*port`) && !f.is(`.*transport`) {
 			value = `{{.Port "` + port + `"}}`
 		}
-		taken[meaning], g.Peer, g.Addressed = true, g.Peer || port == "peer", g.Addressed || port == "client"
+		if port == "client" && !g.Addressed {
+			g.Protocol = protocolIn(f.words() + " " + f.about)
+			g.Sure = g.Protocol != ""
+		}
+		taken[meaning], g.Addressed = true, g.Addressed || port == "client"
+		g.Peer, g.Gossip = g.Peer || port == "peer", g.Gossip || port == "gossip"
 		g.add(f, f.with(value), meaning)
 	}
 	if f, ok := g.find(`((listen|bind)-)?(host|ip)`, false); ok {
@@ -122,16 +174,24 @@ func (g *commandGuess) addresses() {
 	}
 }
 
+// names reports whether one of these words is in the name of a flag that sets an address.
+func (f helpFlag) names(words string) bool {
+	return f.is(`(.*-)?(` + words + `)(` + ofAddress + `)?(-.*)?`)
+}
+
 // scheme returns what stands before an address in the value of a flag.
 func scheme(f helpFlag) string {
 	if f.is(`.*urls?`) || f.says(`http://`) {
 		return "http://"
 	}
+	if f.says(`tcp://`) {
+		return "tcp://"
+	}
 	return ""
 }
 
 // members matches the name of a flag that lists nodes.
-const members = `((initial|raft|cluster)-)?(cluster|peers|members|nodes|servers|replicas|routes)|` +
+const members = `((raft|cluster)-)?(initial-)?(cluster|peers|members|nodes|servers|replicas|routes)|` +
 	`(peer|member|node|cluster)-?(list|addrs|addresses)`
 
 func (g *commandGuess) members() (found bool) {
@@ -169,7 +229,7 @@ func (g *commandGuess) peerPort() string {
 }
 
 func (g *commandGuess) join() {
-	f, ok := g.find(`(raft-)?(join|seeds?|leader)(-?(addr|address|url))?`, false)
+	f, ok := g.find(`((raft|cluster|`+forGossip+`)-)?(retry-)?(join|seeds?|leader)(-?(addrs?|address(es)?|url))?`, false)
 	if !ok {
 		return
 	}
@@ -177,6 +237,9 @@ func (g *commandGuess) join() {
 	// Raft libraries have no request to join, so a store takes that at the port for its clients.
 	if !f.says(`\b(raft|peer|database|internal)\b`) || f.says(`\b(http|api)\b`) {
 		port, other = "client", "peer"
+	}
+	if g.Gossip && !f.says(`\b(http|api|raft)\b`) {
+		port, other = "gossip", port
 	}
 	meaning := "where a new node joins n1"
 	if g.Peer {

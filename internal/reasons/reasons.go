@@ -20,8 +20,13 @@ const (
 	Compacted = "compacted"
 )
 
+// Conflict is the reason for an operation of several requests whose key changed between them.
+const Conflict = "another operation came in between"
+
 // IsServed reports whether an operation failed only because of what it asked for.
-func IsServed(why string) bool { return why == Mismatch || why == Aborted || why == Compacted }
+func IsServed(why string) bool {
+	return why == Mismatch || why == Aborted || why == Compacted || why == Conflict
+}
 
 // Count counts reasons. The zero value is empty. It is not safe for concurrent use.
 type Count struct{ times map[answer]int }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"schism/cluster"
@@ -53,8 +54,8 @@ func programs(ctx context.Context, job cluster.Job, architecture string) (all []
 	case nodes.Binary != "" && nodes.Binary != job.Binary: // the scenario has its path, or a name on the PATH
 		all = append(all, Program{From: nodes.Binary, To: nodes.Binary})
 	}
-	for _, tool := range job.Nodes.Tools {
-		all = append(all, Program{From: tool, To: tool})
+	for _, file := range slices.Concat(job.Nodes.Tools, job.Files) {
+		all = append(all, Program{From: file, To: file})
 	}
 	schism, err := job.Static(ctx, job.Binary, architecture, log)
 	return append(all, Program{From: schism, To: kubernetes.Program}), err

@@ -2,7 +2,6 @@ package inline
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
 	"strings"
 
@@ -11,9 +10,13 @@ import (
 
 // answer is what a node has sent in reply to a request.
 type answer struct {
-	status int // 0 for lines
+	status string // "404", "NotFound", "-ERR", "nil"; empty: it has none
+	failed bool   // the status is one of an error
 	header http.Header
 	text   string // without white space around it, and with \n at the ends of lines
+
+	redirect string // the URL or the address at which to ask again
+	refused  bool   // the protocol itself says that the request had no effect
 	// doubtful is true for an empty body that ended with its connection. A kill after the header
 	// looks the same, so only the status counts.
 	doubtful bool
@@ -25,9 +28,6 @@ type answer struct {
 func newAnswer(text []byte) *answer {
 	return &answer{text: strings.ReplaceAll(strings.TrimSpace(string(text)), "\r\n", "\n")}
 }
-
-// succeeded is false for an HTTP status other than 2xx.
-func (a *answer) succeeded() bool { return a.status == 0 || a.status/100 == 2 }
 
 // json returns the decoded text, and whether it is JSON.
 func (a *answer) json() (root any, ok bool) {
@@ -44,17 +44,18 @@ func (a *answer) String() string {
 	switch {
 	case a.doubtful:
 		text = "without a body and without Content-Length"
-	case a.status/100 == 3 && a.header.Get("Location") != "":
+	case strings.HasPrefix(a.status, "3") && a.header.Get("Location") != "":
 		text = "to " + oneLine(a.header.Get("Location"))
 	}
-	if a.status == 0 {
+	if a.status == "" || a.status[0] == '-' { // an error of RESP begins with its status
 		return cmp.Or(text, "an empty line")
 	}
-	return strings.TrimSpace(fmt.Sprintf("%d %s", a.status, text))
+	return strings.TrimSpace(a.status + " " + text)
 }
 
-func oneLine(text string) string {
-	const most = 300
+func oneLine(text string) string { return shorten(text, 300) }
+
+func shorten(text string, most int) string {
 	text = strings.NewReplacer("\r", `\r`, "\n", `\n`).Replace(strictyaml.Mask(text))
 	if len(text) > most {
 		text = text[:most] + "…"

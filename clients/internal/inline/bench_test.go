@@ -7,26 +7,57 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	pb "google.golang.org/grpc/interop/grpc_testing"
+	"google.golang.org/grpc/reflection"
+
 	"schism/clients/raftkv"
+	"schism/clients/redis"
 	"schism/history"
 	"schism/workload"
 )
 
-// BenchmarkClient compares requests in a scenario with the driver of the bundled store. The server
-// does no work, so the clients differ as much as they can.
+// BenchmarkClient compares requests in a scenario with a compiled client of the same protocol. The
+// servers do no work, so the clients differ as much as they can.
 func BenchmarkClient(b *testing.B) {
-	address := serveHTTP(b, func(w http.ResponseWriter, _ *http.Request) {
+	web := serveHTTP(b, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		fmt.Fprint(w, `{"ok":true,"value":7,"applied":12}`)
 	})
-	described := dial(b, `
+	compare(b, "http", raftkv.New().Dial(first(web)), dial(b, `
 read: {http: "POST /v1/op?key={{.Key}}", body: '{"op":"get","key":{{.Key}}}', value: .value, absent: .value == null}
 write: {http: "POST /v1/op?key={{.Key}}", body: '{"op":"put","key":{{.Key}},"value":{{.Value}}}', ok: .ok == true}
-fail: 421`, address)
-	driver := raftkv.New().Dial(first(address))
-	defer driver.Close()
-	for name, c := range map[string]workload.Client{"scenario": described, "driver": driver} {
-		b.Run(name, func(b *testing.B) {
+fail: 421`, web))
+
+	resp := serveRESP(b, func(words []string) string {
+		if words[0] == "GET" {
+			return "$1|7|"
+		}
+		return "+OK|"
+	})
+	compare(b, "resp", (&redis.Driver{Reads: "any"}).Dial(first(resp)),
+		dial(b, `{read: {resp: "GET {{.Key}}"}, write: {resp: "SET {{.Key}} {{.Value}}", ok: OK}}`, resp))
+
+	s, l := grpc.NewServer(), listen(b)
+	pb.RegisterTestServiceServer(s, seven{})
+	reflection.Register(s)
+	go s.Serve(l)
+	defer s.Stop()
+	conn, err := grpc.NewClient(l.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		b.Fatal(err)
+	}
+	compare(b, "grpc", stub{conn}, dial(b, `
+read: {grpc: TestService/UnaryCall, body: '{"payload": {"body": "{{base64 .Key}}"}}', value: .payload.body | base64, absent: 5}
+write: {grpc: TestService/UnaryCall, body: '{"payload": {"body": "{{base64 .Key}}"}, "responseSize": {{.Value}}}', ok: OK}`,
+		l.Addr().String()))
+}
+
+func compare(b *testing.B, protocol string, compiled, described workload.Client) {
+	defer compiled.Close()
+	for name, c := range map[string]workload.Client{"scenario": described, "driver": compiled} {
+		b.Run(protocol+"/"+name, func(b *testing.B) {
 			for i := 0; b.Loop(); i++ {
 				ctx, cancel := context.WithTimeout(b.Context(), time.Minute)
 				if a := c.Do(ctx, []workload.Op{read, write}[i%2]); a.Kind != history.OK {
@@ -36,4 +67,26 @@ fail: 421`, address)
 			}
 		})
 	}
+}
+
+type seven struct {
+	pb.UnimplementedTestServiceServer
+}
+
+func (seven) UnaryCall(context.Context, *pb.SimpleRequest) (*pb.SimpleResponse, error) {
+	return &pb.SimpleResponse{Payload: &pb.Payload{Body: []byte("7")}}, nil
+}
+
+// stub is a client with generated code.
+type stub struct{ conn *grpc.ClientConn }
+
+func (s stub) Close() { s.conn.Close() }
+
+func (s stub) Do(ctx context.Context, op workload.Op) workload.Answer {
+	request := &pb.SimpleRequest{Payload: &pb.Payload{Body: []byte(op.Key)}}
+	r, err := pb.NewTestServiceClient(s.conn).UnaryCall(ctx, request)
+	if err != nil {
+		return workload.Unknown(op, err.Error())
+	}
+	return workload.Answer{Kind: history.OK, Value: r.Payload.Body}
 }

@@ -4,16 +4,15 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"schism/clients"
+	"schism/clients/internal/trial"
 	"schism/cluster"
 	"schism/history"
 	"schism/workload"
@@ -22,10 +21,12 @@ import (
 // session is what the clients of a run share.
 type session struct {
 	*Driver
-	operations map[string]*operation
-	redirects  bool          // follow HTTP redirects
+	operations map[string][]*step
+	redirects  bool          // follow the redirects of HTTP and RESP
 	leader     selector      // follow refusals that name a node here; nil: do not
 	lag        time.Duration // how long the trials wait at most for an operation to show
+
+	untried bool // the caller of Setup tries the requests itself
 
 	written sync.Map     // the values that are words
 	now     atomic.Int64 // the last .Now
@@ -34,7 +35,7 @@ type session struct {
 func (s *session) Dial(n cluster.Node) workload.Client { return s.dial(n) }
 
 func (s *session) dial(n cluster.Node) *client {
-	return &client{session: s, node: n, connections: make(map[string]*connection), named: make(map[string]string)}
+	return &client{session: s, node: n, connections: make(map[route]connection), named: make(map[string]string)}
 }
 
 func (*session) Close() {}
@@ -54,8 +55,8 @@ func (s *session) tick() int64 {
 	}
 }
 
-// prepare returns the request for an operation, and the data of its templates.
-func (s *session) prepare(op workload.Op) (*operation, *data, error) {
+// prepare returns the requests for an operation, and the data of its templates.
+func (s *session) prepare(op workload.Op) ([]*step, *data, error) {
 	if word, ok := argument(op.Value).(string); ok {
 		s.written.Store(word, true)
 	}
@@ -82,9 +83,17 @@ func (s *session) prepare(op workload.Op) (*operation, *data, error) {
 type client struct {
 	*session
 	node        cluster.Node
-	connections map[string]*connection // by node
-	named       map[string]string      // the nodes that refusals have named, by their words
-	transcript  io.Writer              // takes requests and answers; may be nil
+	connections map[route]connection
+	named       map[string]string // the nodes that refusals have named, by their words
+
+	transcript io.Writer // takes requests and answers; may be nil
+	between    func()    // is called before the last request of an operation; may be nil
+}
+
+// route names a connection of a client.
+type route struct {
+	node     string
+	protocol *protocol
 }
 
 func (c *client) Close() {
@@ -93,118 +102,61 @@ func (c *client) Close() {
 	}
 }
 
+func (c *client) disconnect(node string, p *protocol) {
+	if conn := c.connections[route{node, p}]; conn != nil {
+		conn.close()
+		delete(c.connections, route{node, p})
+	}
+}
+
+var _ trial.Stepwise = (*client)(nil)
+
+// Transcribe implements trial.Transcriber.
+func (c *client) Transcribe(w io.Writer) { c.transcript = w }
+
+// HasSteps implements trial.Stepwise.
+func (c *client) HasSteps(op workload.Op) bool {
+	steps, _, _ := c.prepare(op)
+	return len(steps) > 1
+}
+
+// BeforeLastStep implements trial.Stepwise.
+func (c *client) BeforeLastStep(f func()) { c.between = f }
+
 // mostRedirects ends a circle of nodes that each name another one.
 const mostRedirects = 3
 
-// Do makes one attempt. It goes on to another node only after a definite refusal.
+// Do makes one attempt. It goes on to another node only after a definite refusal, and begins there
+// with the first request.
 func (c *client) Do(ctx context.Context, op workload.Op) workload.Answer {
-	o, d, err := c.prepare(op)
+	steps, d, err := c.prepare(op)
 	if err != nil {
 		return clients.NotSent(err.Error())
 	}
-	node, path := c.node.Name, ""
+	d.Node = c.node.Name
 	for redirects := 0; ; redirects++ {
-		d.Node = node
-		result, a := c.attempt(ctx, op, o, d, path)
-		if node != c.node.Name {
-			result.Node = node
+		t := attempt{client: c, op: op, data: d, used: make(map[*protocol]bool)}
+		result := t.run(ctx, steps)
+		if d.Node != c.node.Name {
+			result.Node = d.Node
 		}
-		if a == nil {
+		if t.refusal == nil {
 			return result
 		}
-		var to string
-		if to, path = c.pointsTo(a); to == "" {
+		to, path := c.pointsTo(t.refusal)
+		if to == "" {
 			return result
 		}
-		next := c.find(to, node)
-		switch {
-		case next == "":
+		if d.Node = c.find(to, d.Node); d.Node == "" {
 			result.Error += " (not followed: it names no node of the cluster)"
-			return result
-		case redirects == mostRedirects:
+		}
+		if d.Node == "" || redirects == mostRedirects {
 			return result
 		}
-		node = next
+		if t.sent == 1 {
+			d.redirected = path
+		}
 	}
-}
-
-// attempt sends the operation to d.Node, with another path if there is one. It also returns the
-// answer if that is a refusal.
-func (c *client) attempt(
-	ctx context.Context, op workload.Op, o *operation, d *data, path string,
-) (result workload.Answer, refusal *answer) {
-	m, err := o.render(d)
-	if errors.Is(err, errNoValue) && op.F == history.CAS {
-		return clients.NotSent(noCreate), nil
-	} else if err != nil {
-		return clients.NotSent(err.Error()), nil
-	}
-	m.path = cmp.Or(path, m.path)
-	conn := c.connections[d.Node]
-	if conn == nil {
-		conn = &connection{address: c.node.Cluster.Address(d.Node, cmp.Or(c.Port, cluster.ClientPort))}
-		c.connections[d.Node] = conn
-	}
-	c.note("→", d.Node, m)
-	a, sent, err := conn.exchange(ctx, m)
-	switch {
-	case err != nil && !sent:
-		return clients.NotSent(clients.Reason(ctx, err)), nil
-	case err != nil && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)):
-		return workload.Unknown(op, "the node closed the connection"), nil
-	case err != nil && errors.Unwrap(err) == nil: // it is not one of the network
-		return workload.Unknown(op, oneLine(err.Error())), nil
-	case err != nil:
-		return workload.Unknown(op, clients.Reason(ctx, err)), nil
-	}
-	c.note("←", d.Node, a)
-	if c.Reconnect {
-		defer conn.close()
-	}
-	if o.fail.refuse(a) || c.isRedirect(a) {
-		return workload.Answer{Kind: history.Fail, Error: "refused: " + a.String()}, a
-	}
-	result, understood := c.interpret(op, o, a)
-	if !understood {
-		conn.close() // more lines may follow
-		return workload.Unknown(op, history.Unexpected+a.String()), nil
-	}
-	return result, nil
-}
-
-// noCreate is why a cas that expects no value is not sent.
-const noCreate = "a cas of a new key needs client.create"
-
-func (c *client) note(arrow, node string, what fmt.Stringer) {
-	if c.transcript != nil {
-		fmt.Fprintf(c.transcript, "%s %s  %s\n", arrow, node, what)
-	}
-}
-
-// interpret returns what an answer means that is not a refusal.
-func (s *session) interpret(op workload.Op, o *operation, a *answer) (result workload.Answer, understood bool) {
-	result = workload.Answer{Kind: history.OK, Value: op.Value}
-	switch {
-	case o.mismatch.prove(a):
-		return workload.Answer{Kind: history.Fail, Error: history.Mismatch}, true
-	case o.absent.prove(a):
-		result.Value = history.Nil
-	case !o.accepts(a):
-		return result, false
-	case op.ReadsAll():
-		result.Value, understood = words(s.isWritten).list(o.list.find(a))
-		return result, understood
-	case isRead(op.F):
-		result.Value, understood = words(s.isWritten).element(o.value.find(a))
-		return result, understood
-	}
-	return result, true
-}
-
-// isRedirect reports whether the answer is a redirect that the client follows. 303 is none: it says
-// that the request was executed.
-func (s *session) isRedirect(a *answer) bool {
-	return s.redirects && slices.Contains([]int{301, 302, 307, 308}, a.status) && a.header.Get("Location") != ""
 }
 
 // sameNode is where a Location without a host points to.
@@ -216,10 +168,10 @@ func (s *session) pointsTo(refusal *answer) (node, path string) {
 		node, _ = scalar(s.leader.find(refusal))
 		return node, ""
 	}
-	if !s.isRedirect(refusal) {
+	location := refusal.redirect
+	if !s.redirects || location == "" {
 		return "", ""
 	}
-	location := refusal.header.Get("Location")
 	u, err := url.Parse(location)
 	if err != nil || u.Opaque != "" { // host:port, without a scheme
 		u, err = url.Parse("http://" + location)

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"schism/clients/internal/idle"
+	"schism/clients/internal/trial"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -74,21 +74,10 @@ func serveHTTP(t testing.TB, h http.HandlerFunc) string {
 
 // serveLines calls handle for each line. The connection ends if it returns false.
 func serveLines(t *testing.T, handle func(line string, conn net.Conn) bool) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { l.Close() })
-	go func() {
-		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
-			go func() {
-				defer conn.Close()
-				for lines := bufio.NewScanner(conn); lines.Scan() && handle(lines.Text(), conn); {
-				}
-			}()
+	return serve(t, listen(t), func(conn net.Conn) {
+		for lines := bufio.NewScanner(conn); lines.Scan() && handle(lines.Text(), conn); {
 		}
-	}()
-	return l.Addr().String()
+	})
 }
 
 var (
@@ -223,7 +212,7 @@ func TestClient_CASWithoutValue(t *testing.T) {
 	address := serveLines(t, func(line string, conn net.Conn) bool { fmt.Fprintln(conn, line); return true })
 	op := workload.Op{F: history.CAS, Key: "x", Value: history.Pair(nil, history.Int(8))}
 	const line = `cas: {send: "CAS {{.Key}} {{.From}} {{.Value}}", ok: /CAS/, mismatch: NO}`
-	expect(t, dial(t, line, address), op, "fail not sent: "+noCreate)
+	expect(t, dial(t, line, address), op, "fail not sent: "+trial.NoCreate)
 	expect(t, dial(t, line+"\n"+`create: {send: "NEW {{.Key}} {{.Value}}", ok: NO, mismatch: NEW x 8}`, address),
 		op, "fail mismatch")
 	expect(t, dial(t, `cas: {send: "[{{.Key}},{{.From}},{{.Value}}]", ok: '["x",null,8]', mismatch: NO}`, address),
@@ -326,8 +315,8 @@ func TestClient_IdleConnectionClosed(t *testing.T) {
 	const text = `write: {send: "{{.Key}} {{.Value}}", ok: OK}`
 	c := dial(t, text, address)
 	expect(t, c, write, "ok 7")
-	kept := c.(*client).connections["n1"]
-	for end := time.Now().Add(time.Minute); idle.Quiet(kept.conn, kept.in); time.Sleep(time.Millisecond) {
+	kept := c.(*client).connections[route{"n1", protocols[1]}]
+	for end := time.Now().Add(time.Minute); kept.isQuiet(); time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("the client does not notice the end of its connection")
 		}
@@ -377,20 +366,32 @@ func TestClient_Follow(t *testing.T) {
 
 func TestDriver_Mistakes(t *testing.T) {
 	for text, want := range map[string]string{
-		`read: {absent: 404}`: "either http or send",
-		`read: {http: "GET http://db/{{.Key}}", absent: 404}`:            "is not a method and a path",
-		`read: {http: "/{{.Key}}"}`:                                      "read does not say which answer means that there is no",
-		`read: {http: "/{{.key}}", absent: 404}`:                         "there is no .key",
-		`read: {http: "/x", absent: 404}`:                                "does not send .Key",
-		`read: {http: "/{{.Key}}/{{.Value}}", absent: 404}`:              "no way to say that there is no value",
-		`read: {http: "/{{.Key}}", absent: ^NONE}`:                       `"^NONE" is not a condition`,
-		`read: {http: "/{{.Key}}", absent: /(/}`:                         "missing closing )",
-		`read: {http: "/{{.Key}}", absent: 404, value: val}`:             `"val" does not say where`,
-		`write: {http: "/{{.Key}}/{{.Value}}"}`:                          "which answer means success",
-		`write: {http: "/{{.Key}}", ok: 200}`:                            "does not send .Value",
-		`write: {http: "/{{.Key}}", body: '{"v": {{.Value}}', ok: 200}`:  `this is not JSON: {"v": 2`,
-		`cas: {http: "/{{.Key}}/{{.From}}/{{.Value}}", ok: 200}`:         "which answer means another value",
-		`{read: {send: "{{.Key}}", absent: NONE}, follow: /LEADER (.)/}`: "follow only applies to refusals",
+		`read: {absent: 404}`: "needs one of http, resp, grpc, json and send",
+		`read: {http: "GET http://db/{{.Key}}", absent: 404}`:                   "is not a method and a path",
+		`read: {http: "/{{.Key}}"}`:                                             "read does not say which answer means that there is no",
+		`read: {http: "/{{.key}}", absent: 404}`:                                "there is no .key",
+		`read: {http: "/x", absent: 404}`:                                       "does not send .Key",
+		`read: {http: "/{{.Key}}/{{.Value}}", absent: 404}`:                     "no way to say that there is no value",
+		`read: {http: "/{{.Key}}", absent: ^NONE}`:                              `"^NONE" is not a condition`,
+		`read: {http: "/{{.Key}}", absent: /(/}`:                                "missing closing )",
+		`read: {http: "/{{.Key}}", absent: 404, value: val}`:                    `"val" does not say where`,
+		`write: {http: "/{{.Key}}/{{.Value}}"}`:                                 "which answer means success",
+		`write: {http: "/{{.Key}}", ok: 200}`:                                   "does not send .Value",
+		`write: {http: "/{{.Key}}", body: '{"v": {{.Value}}', ok: 200}`:         `this is not JSON: {"v": 2`,
+		`cas: {http: "/{{.Key}}/{{.From}}/{{.Value}}", ok: 200}`:                "which answer means another value",
+		`{read: {send: "{{.Key}}", absent: NONE}, follow: /LEADER (.)/}`:        "follow only applies to refusals",
+		`read: {resp: "GET {{.Key}}", http: /}`:                                 "needs one of",
+		`read: {resp: "GET {{.Key}}", body: x}`:                                 "a request with resp cannot have body",
+		`read: {resp: 'EVAL "return 1" {{.Key}}'}`:                              "quotes in a line do not join words",
+		`read: {json: '{"get": {{.Key}}', absent: null}`:                        "this is not JSON",
+		`read: {grpc: Get, body: '{"k": {{.Key}}}', absent: NotFound, take: 0}`: "cannot take 0 messages",
+		`{read: {send: "{{.Key}}", absent: NONE}, hello: [PING]}`:               "hello is for requests with resp",
+		`{read: {resp: "GET {{.Key}}"}, tls: {ca: /none/ca.pem}}`:               "no such file",
+		`read: []`: "1 to 20 requests",
+		`read: {resp: "GET {{.Key}}", keep: {v: .}}`:                                                   "this is the last",
+		`read: [{resp: "GET {{.Key}}", keep: {v: .}}, {resp: "GET {{.Kept.w}}"}]`:                      "no earlier request keeps w",
+		`cas: [{resp: "GET {{.Key}}", keep: {v: .}}, {resp: "SET {{.Value}}", ok: OK, mismatch: nil}]`: "does not send .From",
+		`add: [{resp: "GET {{.Key}}", value: .}, {resp: SET, ok: OK}]`:                                 "does not use the value",
 	} {
 		if _, err := describe(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)

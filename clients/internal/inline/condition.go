@@ -17,11 +17,7 @@ type Conditions []string
 
 // DecodeYAML reads a condition or a list of them.
 func (c *Conditions) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
-	all := []*yaml.Node{n}
-	if n.Kind == yaml.SequenceNode {
-		all = n.Content
-	}
-	for _, n := range all {
+	for _, n := range oneOrMore(n) {
 		text := "null"
 		if n.Value != text {
 			d.Value(n, &text)
@@ -41,7 +37,7 @@ func (c Conditions) MarshalYAML() (any, error) {
 // condition is one of Conditions: `404 and /no such key/`.
 type condition struct {
 	source string
-	status string // "404" or "4xx"; empty: it names none
+	status func(*answer) bool // nil: it names none
 	terms  []func(*answer) bool
 	// exact is true if a term requires some content. Other conditions also hold for answers that
 	// their author has never seen.
@@ -50,24 +46,24 @@ type condition struct {
 
 type conditions []condition
 
-const conditionHint = `write a status: 404, the whole answer: OK, a regular expression: /not the leader/, ` +
-	`or a comparison in JSON: .error == "no key"; join them with and`
+const conditionHint = `write a status: 404 or NotFound, the whole answer: OK, ` +
+	`a regular expression: /not the leader/, or a comparison in JSON: .error == "no key"; join them with and`
 
 const endOfTerm = `(?:\s+and\s+|$)`
 
 var (
-	statusTerm  = lazy.Regexp(`^([1-5](?:\d\d|xx))` + endOfTerm)
+	statusTerm  = lazy.Regexp(`^([\w-]+)` + endOfTerm)
 	regexpTerm  = lazy.Regexp(`^(` + regexpSyntax + `)` + endOfTerm)
 	compareTerm = lazy.Regexp(`^(` + pathSyntax + `)\s*([=!]=)\s*("(?:[^"\\]|\\.)*"|'[^']*'|\S.*?)` + endOfTerm)
 	onlyPath    = lazy.Regexp(`^` + pathSyntax + `$`)
 )
 
-func newCondition(source string, http bool) (c condition, err error) {
+func newCondition(source string, p *protocol) (c condition, err error) {
 	c.source = source
 	for rest := strings.TrimSpace(source); ; {
 		var m []string
-		if m = statusTerm().FindStringSubmatch(rest); m != nil && http && c.status == "" {
-			c.status = m[1]
+		if m = statusTerm().FindStringSubmatch(rest); m != nil && c.status == nil && p.status(m[1]) != nil {
+			c.status = p.status(m[1])
 		} else if m = regexpTerm().FindStringSubmatch(rest); m != nil {
 			re, err := newRegexp(m[1])
 			if err != nil {
@@ -116,8 +112,11 @@ func show(v any) string {
 	if text, ok := scalar(v); ok {
 		return text
 	}
-	text, _ := json.Marshal(v) // it came from JSON
-	return string(text)
+	var text strings.Builder
+	out := json.NewEncoder(&text)
+	out.SetEscapeHTML(false)
+	_ = out.Encode(v) // it came from JSON
+	return strings.TrimSuffix(text.String(), "\n")
 }
 
 func unquote(text string) string {
@@ -131,7 +130,7 @@ func unquote(text string) string {
 }
 
 func (c condition) holds(a *answer) bool {
-	if !strings.HasPrefix(strconv.Itoa(a.status), strings.TrimSuffix(c.status, "xx")) {
+	if c.status != nil && !c.status(a) {
 		return false
 	}
 	for _, term := range c.terms {
@@ -153,22 +152,26 @@ func (all conditions) match(a *answer) bool {
 }
 
 // uncertain matches the usual ways to say that an operation may still take effect.
-var uncertain = lazy.Regexp(`(?i)^50[24]\b|timed? ?-?out|deadline|leadership lost|lost leadership`)
+var uncertain = lazy.Regexp(`(?i)^50[24]\b|timed? ?-?out|deadline|cancell?ed|leadership lost|lost leadership`)
 
 // refuse is match for conditions of a refusal. A wide one, such as 5xx or /error/, does not hold
 // for a time-out, unless it names that.
 func (all conditions) refuse(a *answer) bool {
 	for _, c := range all {
 		if c.holds(a) &&
-			(!uncertain().MatchString(strconv.Itoa(a.status)+" "+a.text) || uncertain().MatchString(c.source)) {
+			(!uncertain().MatchString(a.status+" "+a.text) || uncertain().MatchString(c.source)) {
 			return true
 		}
 	}
 	return false
 }
 
-// reportsError matches the usual ways to report an error in spite of the status 200.
-var reportsError = lazy.Regexp(`(?i)^-?err|"err(or)?"\s*:\s*("[^"]|\{\s*")`)
+var errorReport = lazy.Regexp(`(?i)^-?err|"err(or)?"\s*:\s*("[^"]|\{\s*")`)
+
+// reportsError looks for the usual ways to report an error in spite of the status 200.
+func reportsError(text string) bool {
+	return strings.Contains(strings.ToLower(text), "err") && errorReport().MatchString(text) // the first is faster
+}
 
 // prove is match for conditions that make an answer count as a result, from which the checks draw
 // conclusions. An error page must not become one by chance: `absent: ""` does not hold for an empty
@@ -176,9 +179,9 @@ var reportsError = lazy.Regexp(`(?i)^-?err|"err(or)?"\s*:\s*("[^"]|\{\s*")`)
 func (all conditions) prove(a *answer) bool {
 	for _, c := range all {
 		switch {
-		case !a.succeeded() && c.status == "":
-		case a.succeeded() && !c.exact && reportsError().MatchString(a.text):
-		case c.holds(a):
+		case a.failed && c.status == nil:
+		case !c.holds(a):
+		case a.failed || c.exact || !reportsError(a.text):
 			return true
 		}
 	}

@@ -3,7 +3,6 @@ package inline
 import (
 	"context"
 	"errors"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -115,7 +114,7 @@ func (q *Question) Send(ctx context.Context, n cluster.Node) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
-	case !r.accepts(r.answer) && slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed}, r.status):
+	case !r.accepts(r.answer) && slices.Contains([]string{"404", "405", "Unimplemented"}, r.answer.status):
 		return "", NotFound{errors.New(r.message.String() + ": " + r.answer.String())}
 	case !r.accepts(r.answer):
 		return "", cluster.CommandError([]string{r.message.String()}, r.answer.String(), "", "")

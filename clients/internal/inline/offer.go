@@ -75,12 +75,11 @@ func (q Questions) checkOffers(views []cluster.View, doc *strictyaml.Document) {
 }
 
 func (o *Offer) check(views []cluster.View, doc *strictyaml.Document) {
-	requests := o.HTTP != "" || o.Request.Send != ""
-	switch others := o.Body+o.Value+o.Port != "" || o.Headers != nil || o.OK != nil || o.More != nil; {
+	switch requests := len(o.fields()) > 0; {
 	case o.Command.IsZero() && !requests:
-		doc.Errorf(`write command: ./ctl compact, or http: "POST /path", or send: "a line"`, []any{o},
+		doc.Errorf(`write command: ./ctl compact, or a request such as http: "POST /path"`, []any{o},
 			"this needs a command or a request")
-	case !o.Command.IsZero() && (requests || others):
+	case !o.Command.IsZero() && (requests || o.Value+o.Port != "" || o.OK != nil || o.TLS != nil):
 		doc.Errorf("remove the command, or the fields of the request", []any{&o.Command, o},
 			"a command cannot have the fields of a request; it succeeds by its exit status")
 	default:

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"schism/clients"
 	"schism/cluster"
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
@@ -31,7 +30,7 @@ type Questions struct {
 // Question is what all of them have.
 type Question struct {
 	Request `yaml:",inline"`
-	Port    string `yaml:"port,omitempty"` // a name or a number; empty: that for clients
+	Link    `yaml:",inline"`
 }
 
 // Leader asks who leads. Value names the leader, or Leads describes the answer of the leader.
@@ -43,9 +42,10 @@ type Leader struct {
 	found atomic.Bool // an answer has shown a leader, so the description works
 }
 
-// State asks for all that a node holds. Value is an object with all keys.
+// State asks for all that a node holds. Value is an object with all keys, or a list.
 type State struct {
 	Question `yaml:",inline"`
+	Key      string `yaml:"key,omitempty"`  // a selector for the key in each entry of a list
 	Each     string `yaml:"each,omitempty"` // a selector for the value in each entry
 	// Asks are the names of the asks in the schedule, which write their names as values.
 	Asks []string `yaml:"-"`
@@ -57,23 +57,46 @@ type Settled struct {
 	Same     string `yaml:"same,omitempty"` // a selector for what all nodes must have in common
 }
 
-// Ports returns the ports that the questions name.
-func (q Questions) Ports() (ports []string) {
+// all returns the questions that the scenario has.
+func (q Questions) all() (all []*Question) {
 	if q.Leader != nil {
-		ports = append(ports, q.Leader.Port)
+		all = append(all, &q.Leader.Question)
 	}
 	if q.State != nil {
-		ports = append(ports, q.State.Port)
+		all = append(all, &q.State.Question)
 	}
 	if q.Settled != nil {
-		ports = append(ports, q.Settled.Port)
+		all = append(all, &q.Settled.Question)
 	}
 	for _, a := range q.Actions() {
 		if a.Question != nil {
-			ports = append(ports, a.Question.Port)
+			all = append(all, a.Question)
 		}
 	}
+	return all
+}
+
+// Ports returns the ports that the questions name.
+func (q Questions) Ports() (ports []string) {
+	for _, one := range q.all() {
+		ports = append(ports, one.Port)
+	}
 	return ports
+}
+
+// Files returns the files of this machine that the questions read.
+func (q Questions) Files() (files []string) {
+	for _, one := range q.all() {
+		files = append(files, one.Files()...)
+	}
+	return files
+}
+
+// Share lets the questions connect as the client does, unless they have settings of their own.
+func (q Questions) Share(client *Driver) {
+	for _, one := range q.all() {
+		one.client = &client.Link
+	}
 }
 
 // Check reports mistakes, for nodes with these views.
@@ -91,25 +114,30 @@ func (q Questions) Check(views []cluster.View, doc *strictyaml.Document) {
 	}
 	q.checkOffers(views, doc)
 	if s := q.State; s != nil {
-		s.check(views, doc, s).selector(&s.Each, false)
+		c := s.check(views, doc, s)
+		c.selector(&s.Key, false)
+		c.selector(&s.Each, false)
 	}
 	if s := q.Settled; s != nil {
 		c := s.check(views, doc, s)
 		c.selector(&s.Same, false)
 		if s.Value != "" {
 			c.errorf(&s.Value, "write same for a value that all nodes must have", "settled has no value")
-		} else if !c.http && s.OK == nil && s.Same == "" {
+		} else if s.HTTP+s.GRPC == "" && s.OK == nil && s.Same == "" {
 			c.errorf(s, "add ok or same", "settled does not say which answer means that the nodes agree")
 		}
 	}
 }
 
 func (q *Question) check(views []cluster.View, doc *strictyaml.Document, parents ...any) *compiler {
-	c := &compiler{doc: doc, parents: parents, sample: data{Answer: "1"}}
+	c := &compiler{doc: doc, parents: parents, link: &q.Link, sample: data{Answer: "1"}}
 	if len(views) > 0 {
 		c.sample.Member = memberOf(views[0])
 	}
-	c.request(&q.Request, new(map[string]string))
+	sample := c.sample
+	c.checkLink(&q.Link, &q.Request)
+	c.sample = sample
+	c.request(&q.Request)
 	if len(views) > 0 && q.port(views[0]) == "" {
 		c.errorf(&q.Port, "write port: NAME; the nodes have "+strings.Join(slices.Sorted(maps.Keys(views[0].Listen)), ", "),
 			"the nodes have no port %q", cmp.Or(q.Port, cluster.ClientPort))
@@ -132,7 +160,8 @@ func (q *Question) port(v cluster.View) string {
 // reply is an answer to a question.
 type reply struct {
 	*answer
-	message
+	request
+	message  message
 	compiler *compiler // for the other fields of the question
 	data     *data     // of its templates
 }
@@ -148,19 +177,22 @@ func (q *Question) ask(ctx context.Context, n cluster.Node) (r reply, err error)
 	if err != nil {
 		return r, err
 	}
-	r.compiler = new(compiler)
-	request := r.compiler.request(&q.Request, new(map[string]string))
+	r.compiler = &compiler{link: &q.Link}
+	r.request = r.compiler.request(&q.Request)
 	r.data = &data{Node: n.Name, Member: memberOf(v)}
 	if v.Changes != nil {
 		r.data.Answer = v.Changes.Answer
 	}
-	if r.message, err = request.render(r.data); err != nil {
+	if r.message, err = r.render(r.data); err != nil {
 		return r, err
 	}
-	conn := connection{address: n.Address(q.port(v))}
-	defer conn.close()
-	if r.answer, _, err = conn.exchange(ctx, r.message); err != nil {
-		return r, fmt.Errorf("%v: %s", r.message, clients.Reason(ctx, err))
+	conn, err := r.dial(ctx, n.Address(q.port(v)), &q.Link)
+	if err == nil {
+		defer conn.close()
+		r.answer, err = r.message.exchange(ctx, conn)
+	}
+	if err != nil {
+		return r, fmt.Errorf("%v: %s", r.message, reason(ctx, err))
 	}
 	return r, nil
 }
@@ -204,9 +236,9 @@ func (s *State) Ask(ctx context.Context, n cluster.Node) (map[string]history.Val
 	if err != nil {
 		return nil, err
 	}
-	object, ok := path{}.find(r.answer, r.value.find(r.answer)).(map[string]any)
-	if !ok || !r.accepts(r.answer) {
-		return nil, r.errorf("the answer has no JSON object with the keys")
+	object := s.entries(r)
+	if object == nil || !r.accepts(r.answer) {
+		return nil, r.errorf("the answer has no JSON object with the keys, and no list in which key finds them")
 	}
 	state, each := make(map[string]history.Value), r.compiler.selector(&s.Each, false)
 	known := words(func(text string) bool {
@@ -217,6 +249,7 @@ func (s *State) Ask(ctx context.Context, n cluster.Node) (map[string]history.Val
 		if v = each.from(r.answer, v); v == nil && each == nil {
 			continue
 		}
+		var ok bool
 		if state[key], ok = known.element(v); !ok {
 			state[key], ok = known.list(v)
 		}
@@ -225,6 +258,27 @@ func (s *State) Ask(ctx context.Context, n cluster.Node) (map[string]history.Val
 		}
 	}
 	return state, nil
+}
+
+// entries returns the entries of an answer by their keys, or nil.
+func (s *State) entries(r reply) map[string]any {
+	found := path{}.find(r.answer, r.value.find(r.answer))
+	list, isList := found.([]any)
+	switch object, _ := found.(map[string]any); {
+	case isList && s.Key == "" && s.RESP != nil && len(list)%2 == 0: // RESP 2 has no maps
+		return pairs(list)
+	case !isList || s.Key == "":
+		return object
+	}
+	entries, key := make(map[string]any), r.compiler.selector(&s.Key, false)
+	for _, entry := range list {
+		name, ok := scalar(key.from(r.answer, entry))
+		if !ok {
+			return nil
+		}
+		entries[name] = entry
+	}
+	return entries
 }
 
 // Ask returns nil if the node says that it has settled, and agrees with all others that run.

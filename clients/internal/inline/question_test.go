@@ -77,6 +77,8 @@ func TestState(t *testing.T) {
 		{`value: .kv`, `{"kv":{"x":"3","y":[1,"2"],"z":"ask:2","gone":null}}`, `{"x":3,"y":[1,2],"z":"ask:2"}.`},
 		{`each: .v | base64`, `{"x":{"v":"Mw=="}}`, `{"x":3}.`},
 		{``, `{}`, `{}.`},
+		{`value: .kvs, key: .k | base64, each: .v`, `{"kvs":[{"k":"eA==","v":3}]}`, `{"x":3}.`},
+		{`value: .kvs, key: .key, each: .v`, `{"kvs":[{"k":"x","v":3}]}`, "GET /: the answer has no JSON object"},
 		{``, `{"x":"Mw=="}`, "GET /: the entry x has no value that a client writes"},
 		{`each: .value`, `{"x":{"v":3}}`, "GET /: the entry x has no value that a client writes"},
 		{`value: .kv`, `{"x":3}`, "GET /: the answer has no JSON object"},

@@ -1,46 +1,81 @@
 package inline
 
 import (
-	"bytes"
-	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
 	"strings"
 
+	"schism/clients/internal/protos"
 	"schism/configs/strictyaml"
 	"schism/internal/lazy"
 )
 
-// Request is the template of an HTTP request or of a line, with the answer that means success.
+// Request is the template of a request, with the answer that means success. It has one of the
+// first five fields.
 type Request struct {
-	HTTP    string            `yaml:"http,omitempty"` // "GET /kv/{{.Key}}"
+	HTTP string  `yaml:"http,omitempty"` // "GET /kv/{{.Key}}"
+	Send string  `yaml:"send,omitempty"` // a line
+	RESP Command `yaml:"resp,omitempty,flow"`
+	GRPC string  `yaml:"grpc,omitempty"` // a method
+	JSON string  `yaml:"json,omitempty"` // a value
+
 	Body    string            `yaml:"body,omitempty"`
 	Headers map[string]string `yaml:"headers,omitempty,flow"`
-	Send    string            `yaml:"send,omitempty"` // a line
-	// More describes the lines of an answer after which another line follows.
-	More  Conditions `yaml:"more,omitempty,flow"`
+	// More describes the lines or values after which the answer is not over.
+	More Conditions `yaml:"more,omitempty,flow"`
+	// Take is how many messages of a stream make the answer, or "all".
+	Take  string     `yaml:"take,omitempty"`
 	OK    Conditions `yaml:"ok,omitempty,flow"`
 	Value string     `yaml:"value,omitempty"` // a selector; empty: the whole answer
 }
 
+// fields returns the names of the fields that are set, without those that every protocol has.
+func (r *Request) fields() []string {
+	all := map[string]bool{
+		"http": r.HTTP != "", "send": r.Send != "", "resp": r.RESP != nil, "grpc": r.GRPC != "", "json": r.JSON != "",
+		"body": r.Body != "", "headers": r.Headers != nil, "more": r.More != nil, "take": r.Take != "",
+	}
+	maps.DeleteFunc(all, func(_ string, set bool) bool { return !set })
+	return slices.Sorted(maps.Keys(all))
+}
+
+// protocol returns nil unless the request has exactly one.
+func (r *Request) protocol() *protocol {
+	fields := r.fields()
+	isOther := func(p *protocol) bool { return !slices.Contains(fields, p.name) }
+	named := slices.DeleteFunc(slices.Clone(protocols), isOther)
+	if len(named) != 1 {
+		return nil
+	}
+	return named[0]
+}
+
+// sends reports whether a template of the request uses the field.
+func (r *Request) sends(field string) bool {
+	all := slices.Concat(slices.Collect(maps.Values(r.Headers)), r.RESP, []string{r.HTTP, r.Send, r.JSON, r.Body})
+	return strings.Contains(strings.Join(all, " "), field)
+}
+
 // request is a Request that is ready for use.
 type request struct {
-	method   string // empty for a line
-	target   *text  // the path and the query, or the line
-	body     *text
-	headers  map[string]*text
-	more, ok conditions
-	value    selector
+	*protocol
+	render form
+	ok     conditions
+	value  selector
 }
 
 // compiler turns settings into what executes them, and reports their mistakes.
 type compiler struct {
 	doc     *strictyaml.Document // nil: the settings are known to be right
 	parents []any                // where to report a field that is not in the file
-	http    bool
-	sample  data // for trying the templates
+	link    *Link
+	shared  *map[string]string // the headers of all requests; may be nil
+	sample  data               // for trying the templates
+	protos  protos.Cache
+
+	protocol *protocol // of the last request, whose conditions may follow
 }
 
 func (c *compiler) errorf(field any, hint, format string, args ...any) {
@@ -50,59 +85,57 @@ func (c *compiler) errorf(field any, hint, format string, args ...any) {
 	c.doc.Errorf(hint, append([]any{field}, c.parents...), format, args...)
 }
 
-var (
-	methodAndPath = lazy.Regexp(`^(?:([A-Za-z]+) +)?(/.*)$`)
-	headerName    = lazy.Regexp(`^[\w-]+$`)
-)
+const requestHint = `write http: "GET /path", resp: [GET, x], grpc: Service/Method, json: '{"get": "x"}', ` +
+	`or send: "a line"`
 
-// request compiles r. headers are those of all requests.
-func (c *compiler) request(r *Request, headers *map[string]string) (q request) {
-	c.http = r.Send == ""
-	q.more, q.ok, q.value = c.conditions(&r.More), c.conditions(&r.OK), c.selector(&r.Value, false)
-	m := methodAndPath().FindStringSubmatch(strings.TrimSpace(r.HTTP))
-	switch {
-	case (r.HTTP == "") == (r.Send == ""):
-		c.errorf(r, `write http: "GET /path", or send: "a line"`, "a request needs either http or send")
-	case !c.http && (r.Body != "" || r.Headers != nil):
-		c.errorf(&r.Send, "remove them, or write http", "a line has no body and no headers")
-	case !c.http && jsonStart().MatchString(r.Send):
-		q.target = c.text(&r.Send, r.Send, inJSON)
-	case !c.http:
-		q.target = c.text(&r.Send, r.Send, inLine)
-	case r.More != nil:
-		c.errorf(&r.More, "remove it", "more is for lines, not for HTTP")
-	case m == nil:
-		c.errorf(&r.HTTP, `write "GET /path"; schism adds the address of the node`, "%q is not a method and a path", r.HTTP)
-	default:
-		q.method = cmp.Or(strings.ToUpper(m[1]), http.MethodGet)
-		if m[1] == "" && r.Body != "" {
-			q.method = http.MethodPost
-		}
-		q.target = c.text(&r.HTTP, m[2], inURL)
-		c.content(&q, r, headers)
+func (c *compiler) request(r *Request) (q request) {
+	if c.protocol = r.protocol(); c.protocol == nil {
+		c.protocol = &protocol{status: noStatus}
+		c.errorf(r, requestHint, "a request needs one of http, resp, grpc, json and send")
+		return request{protocol: c.protocol}
 	}
-	return q
+	for _, field := range r.fields() {
+		if field != c.protocol.name && !slices.Contains(strings.Fields(c.protocol.fields), field) {
+			c.errorf(r, "remove it", "a request with %s cannot have %s", c.protocol.name, field)
+		}
+	}
+	return request{c.protocol, c.protocol.compile(c, r), c.conditions(&r.OK), c.selector(&r.Value, false)}
 }
 
-// content compiles the headers and the body.
-func (c *compiler) content(q *request, r *Request, shared *map[string]string) {
-	q.headers = make(map[string]*text)
-	contentType := ""
-	for _, headers := range []*map[string]string{shared, &r.Headers} {
-		for _, name := range slices.Sorted(maps.Keys(*headers)) {
-			at, canonical := strictyaml.Entry(headers, name), http.CanonicalHeaderKey(name)
+// headers are the templates of HTTP's headers, or of gRPC's metadata.
+type headers map[string]*text
+
+var headerName = lazy.Regexp(`^[\w.-]+$`)
+
+// headers also returns the content type that they give.
+func (c *compiler) headers(r *Request) (all headers, contentType string) {
+	all = make(headers)
+	for _, given := range []*map[string]string{c.shared, &r.Headers} {
+		if given == nil {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(*given)) {
+			at, canonical := strictyaml.Entry(given, name), http.CanonicalHeaderKey(name)
 			if !headerName().MatchString(name) {
 				c.errorf(at, "", "%q is not the name of a header", name)
 			}
-			if q.headers[canonical] = c.text(at, (*headers)[name], inHeader); canonical == "Content-Type" {
-				contentType = (*headers)[name]
+			if all[canonical] = c.text(at, (*given)[name], inHeader); canonical == "Content-Type" {
+				contentType = (*given)[name]
 			}
 		}
 	}
-	if r.Body != "" {
-		place, contentType := placeOfBody(r.Body, contentType)
-		q.body, q.headers["Content-Type"] = c.text(&r.Body, r.Body, place), c.text(&r.Body, contentType, inHeader)
+	return all, contentType
+}
+
+func (h headers) render(d *data, into http.Header) error {
+	for name, t := range h {
+		value, err := t.render(d)
+		if err != nil {
+			return err
+		}
+		into[name] = []string{value}
 	}
+	return nil
 }
 
 func (c *compiler) text(field any, source string, p place) *text {
@@ -116,15 +149,15 @@ func (c *compiler) text(field any, source string, p place) *text {
 		}
 	}
 	if err != nil {
-		c.errorf(field, "known: .Key, .Value of a write, .From of a cas, .Node, .Now, .Member of add, remove and "+
-			"transfer, .Answer of a lookup, and base64", "%v", err)
+		c.errorf(field, "known: .Key, .Value of a write, .From of a cas, .Kept.NAME after a request with keep, .Node, "+
+			".Now, .Member of add, remove and transfer, .Answer of a lookup, base64 and plus", "%v", err)
 	}
 	return t
 }
 
 func (c *compiler) conditions(sources *Conditions) (all conditions) {
 	for _, source := range *sources {
-		one, err := newCondition(source, c.http)
+		one, err := newCondition(source, c.protocol)
 		if err != nil {
 			c.errorf(sources, conditionHint, "%v", err)
 		}
@@ -147,55 +180,4 @@ func (q *request) accepts(a *answer) bool {
 		return conditions{{}}.prove(a) && !a.doubtful
 	}
 	return q.ok.prove(a)
-}
-
-// message is a request with its values.
-type message struct {
-	*request
-	path, content string // the content is the body or the line
-	header        http.Header
-}
-
-func (q *request) render(d *data) (m message, err error) {
-	m.request = q
-	if q.method == "" {
-		m.content, err = q.target.render(d)
-		return m, err
-	}
-	if m.path, err = q.target.render(d); err != nil {
-		return m, err
-	}
-	m.header = http.Header{"User-Agent": {"schism"}}
-	for name, t := range q.headers {
-		value, err := t.render(d)
-		if err != nil {
-			return m, err
-		}
-		m.header[name] = []string{value}
-	}
-	if q.body != nil {
-		m.content, err = q.body.render(d)
-	}
-	return m, err
-}
-
-// encode returns the bytes for the node at this address.
-func (m message) encode(address string) ([]byte, error) {
-	if m.method == "" {
-		return []byte(strings.TrimSuffix(m.content, "\n") + "\n"), nil
-	}
-	url := "http://" + address + strings.ReplaceAll(m.path, " ", "%20")
-	req, err := http.NewRequest(m.method, url, strings.NewReader(m.content))
-	if err != nil {
-		return nil, err
-	}
-	req.Header, req.Host = m.header, cmp.Or(m.header.Get("Host"), address)
-	var b bytes.Buffer
-	err = req.Write(&b)
-	return b.Bytes(), err
-}
-
-// String returns the beginning of the request in one line, for people.
-func (m message) String() string {
-	return oneLine(strings.TrimSpace(m.method + " " + m.path + " " + m.content))
 }

@@ -54,7 +54,12 @@ func newSelector(source string, all bool) (s selector, err error) {
 			s = append(s, onText(fromBase64))
 		default:
 			name := strings.TrimPrefix(step, "header ")
-			s = append(s, func(a *answer, _ any) any { return a.header.Get(name) })
+			s = append(s, func(a *answer, _ any) any {
+				if values := a.header.Values(name); len(values) > 0 {
+					return values[0]
+				}
+				return nil
+			})
 		}
 	}
 	return s, nil

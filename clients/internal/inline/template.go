@@ -1,10 +1,12 @@
 package inline
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/big"
 	"net/url"
 	"strings"
 	"text/template"
@@ -23,6 +25,9 @@ type data struct {
 	Now         int64
 	Member      *templates.Peer // that the request adds, removes or makes the leader
 	Answer      string          // of the lookup before the request
+	Kept        map[string]any  // parts of the answers to earlier requests of the operation
+
+	redirected string // the path that a redirect has given in place of that of the template
 }
 
 // place is the kind of text in which a template stands. It decides how values are escaped.
@@ -54,6 +59,14 @@ var functions = template.FuncMap{
 		}
 		return base64.StdEncoding.EncodeToString(fmt.Append(nil, v))
 	},
+	"plus": func(a, b any) (json.Number, error) { // no value counts as 0
+		x, okX := new(big.Int).SetString(fmt.Sprint(cmp.Or(a, any(0))), 10)
+		y, okY := new(big.Int).SetString(fmt.Sprint(cmp.Or(b, any(0))), 10)
+		if !okX || !okY {
+			return "", fmt.Errorf("cannot add %v and %v", a, b)
+		}
+		return json.Number(x.Add(x, y).String()), nil
+	},
 	"marked": func(v any) (string, error) {
 		literal, err := json.Marshal(v)
 		return mark + string(literal) + mark, err
@@ -64,7 +77,7 @@ func newText(source string, p place) (*text, error) {
 	if strings.Contains(source, mark) {
 		return nil, errors.New("a request cannot have a byte 0")
 	}
-	t, err := template.New("text").Funcs(functions).Parse(source)
+	t, err := template.New("text").Funcs(functions).Option("missingkey=error").Parse(source)
 	if err != nil {
 		return nil, plain(err)
 	}
@@ -103,11 +116,13 @@ func prepare(list *parse.ListNode) {
 var (
 	templatePrefix = lazy.Regexp(`^template: text:[\d:]+ (executing "text" at <.*?>: )?`)
 	unknownField   = lazy.Regexp(`can't evaluate field (\w+) in type .*`)
+	unknownPart    = lazy.Regexp(`(map has|nil data;) no entry for key "(\w+)"`)
 )
 
 // plain removes the words of text/template from its error.
 func plain(err error) error {
 	text := templatePrefix().ReplaceAllString(err.Error(), "")
+	text = unknownPart().ReplaceAllString(text, "no earlier request keeps $2")
 	return errors.New(unknownField().ReplaceAllString(text, "there is no .$1"))
 }
 
@@ -139,6 +154,9 @@ func (p place) escape(literal, before string) (string, error) {
 		return literal, nil
 	case literal == "null":
 		return "", errNoValue
+	case literal[0] == '{' || literal[0] == '[': // a kept part is a text here
+		text, _ := json.Marshal(literal) // a string cannot fail
+		return p.escape(string(text), before)
 	case literal[0] != '"': // a number is the same everywhere
 		return literal, nil
 	case quoted:

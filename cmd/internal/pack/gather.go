@@ -12,6 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"schism/clients/exec"
+	"schism/clients/inline"
 	"schism/internal/lazy"
 	"schism/internal/yamlnode"
 	"schism/scenario"
@@ -54,8 +55,11 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 	for _, manifest := range scalars(yamlnode.Field(cluster, "kubernetes"), "manifests") {
 		n.move(manifest, "manifests")
 	}
-	tls := yamlnode.At(client, "options.tls")
-	for _, file := range slices.Concat(scalars(tls, "ca"), scalars(tls, "cert"), scalars(tls, "key")) {
+	n.protos(leaves(anywhere("proto", client, cluster)...))
+	for _, file := range leaves(anywhere("tls", client, cluster)...) {
+		if !filepath.IsAbs(file.Value) {
+			continue // the name of a field
+		}
 		if s.Cluster.Kubernetes.Namespace == "" {
 			n.move(file, "tls")
 		} else { // it opens a database that stays
@@ -93,6 +97,39 @@ func leaves(nodes ...*yaml.Node) (all []*yaml.Node) {
 		}
 	}
 	return all
+}
+
+// anywhere returns the values of a key at any depth. The names in the maps of a user do not count.
+func anywhere(key string, nodes ...*yaml.Node) (all []*yaml.Node) {
+	for _, n := range nodes {
+		for name, value := range yamlnode.Fields(n) {
+			if name.Value == key {
+				all = append(all, value)
+			} else if !slices.Contains([]string{"env", "files", "headers", "keep", "ports"}, name.Value) {
+				all = append(all, anywhere(key, value)...)
+			}
+		}
+	}
+	return all
+}
+
+// protos takes the files of gRPC with those that they import, which must stay in the same order of
+// folders.
+func (n *needed) protos(values []*yaml.Node) {
+	var named []string
+	values = slices.DeleteFunc(values, func(value *yaml.Node) bool { return !filepath.IsAbs(value.Value) })
+	for _, value := range values {
+		named = append(named, value.Value)
+	}
+	if named == nil {
+		return
+	}
+	base := filepath.Dir(named[0])
+	folder := n.placeTogether(base, inline.ProtoFiles(named), nil, "proto")
+	for _, value := range values {
+		relative, _ := filepath.Rel(base, value.Value) // both are absolute
+		value.Value = "./" + path.Join(folder, filepath.ToSlash(relative))
+	}
 }
 
 // move puts the file or folder that a value names into a folder of the pack. The name of a program

@@ -138,3 +138,14 @@ func TestGather_SourceOfBuiltClient(t *testing.T) {
 		t.Errorf("warnings: %q", n.warnings)
 	}
 }
+
+func TestGather_FilesOfRequests(t *testing.T) {
+	enter(t, map[string]string{"ca.pem": "", "api/kv/kv.proto": `import "types/pair.proto";`, "api/types/pair.proto": "",
+		"api/other.proto": ""})
+	n := gatherHere(t, `cluster: {binary: db, ports: [client], leader: {grpc: Status, tls: {ca: HERE/ca.pem}}}
+client: {proto: [HERE/api/kv/kv.proto], read: {grpc: Get, absent: 5}, write: {grpc: Put, ok: OK}}`)
+	expectFiles(t, n, "proto", "kv/kv.proto types/pair.proto tls/ca.pem")
+	if text := string(n.scenario); !strings.Contains(text, "[./proto/kv/kv.proto]") || !strings.Contains(text, "./tls/") {
+		t.Errorf("the scenario is\n%s", text)
+	}
+}

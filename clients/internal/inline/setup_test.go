@@ -12,6 +12,7 @@ import (
 	"schism/clients"
 	"schism/cluster"
 	"schism/history"
+	"schism/workload"
 )
 
 // serveStore is a correct store: GET KEY, PUT KEY VALUE, CAS KEY FROM TO.
@@ -80,7 +81,7 @@ func TestCheckup_NodesApart(t *testing.T) {
 	store := serveStore(t)
 	for second, apart := range map[string]bool{store: false, serveStore(t): true} {
 		n1 := first(store, second)
-		c := d.compile(nil).checkup(t.Context(), []cluster.Node{n1, {Name: "n2", Cluster: n1.Cluster}}, time.Minute, 0)
+		c := d.compile(nil).checkup(time.Minute, 0).First(t.Context(), []cluster.Node{n1, {Name: "n2", Cluster: n1.Cluster}})
 		if (c.Wrong > 0) != apart || strings.Contains(c.Transcript, "n2 still has no value") != apart {
 			t.Errorf("apart: %v, but %d mistakes in\n%s", apart, c.Wrong, c.Transcript)
 		}
@@ -111,11 +112,45 @@ func TestCheckup_Election(t *testing.T) {
 	}))
 	s := d.compile(nil)
 	s.lag = 0
-	c, rounds := s.checkup(t.Context(), []cluster.Node{node}, time.Minute, time.Minute), 0
+	c, rounds := s.checkup(time.Minute, time.Minute).First(t.Context(), []cluster.Node{node}), 0
 	for range keys.Range {
 		rounds++
 	}
 	if c.Wrong == 0 || rounds != 3 {
 		t.Errorf("%d mistakes after %d rounds with a leader, want some after 3", c.Wrong, rounds)
+	}
+}
+
+// One node must serve. Another may refuse, but must not give wrong results or drop writes.
+func TestCheckup_OtherNodes(t *testing.T) {
+	const text = `{read: {send: "GET {{.Key}}", absent: ""}, write: {send: "PUT {{.Key}} {{.Value}}", ok: /DONE/}, fail: NO}`
+	for name, c := range map[string]struct {
+		get, put, want string
+		wrong          bool
+	}{
+		"refuses":      {"NO", "NO", "← n2  NO\n  write: fail, refused: NO", false},
+		"undescribed":  {"WHAT", "WHAT", "! the scenario does not describe these answers", false},
+		"drops writes": {"NO", "DONE, ask n1", "✗ n1 answers null, and this is a wrong value", true},
+		"wrong value":  {"307", "NO", "✗ this is a wrong value", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			d, err := describe(text)
+			if err != nil {
+				t.Fatal(err)
+			}
+			n1 := first(serveStore(t), serveLines(t, func(line string, conn net.Conn) bool {
+				fmt.Fprintln(conn, map[string]string{"GET": c.get, "PUT": c.put}[line[:3]])
+				return true
+			}))
+			var out strings.Builder
+			nodes := []cluster.Node{n1, {Name: "n2", Cluster: n1.Cluster}}
+			kind := workload.Kind{Model: history.ModelCASRegister, Mix: map[string]int{history.Read: 1, history.Write: 1}}
+			checkup := clients.Checkup{Driver: d, Workload: kind, Timeout: time.Minute, Out: &out}
+			wrong, err := checkup.Run(t.Context(), nodes, nodes)
+			if err != nil || (wrong > 0) != c.wrong || !strings.Contains(out.String(), c.want) {
+				t.Errorf("%d mistakes and %v, want %q in\n%s", wrong, err, c.want, &out)
+			}
+		})
 	}
 }
