@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -81,16 +82,27 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 	// The heap of a hunt is small, and its runs make much garbage. The collector counts this memory,
 	// which nothing touches, and so runs far less often.
 	defer runtime.KeepAlive(make([]byte, 32<<20))
-	s, err := draw.Survey(draw.Base{
-		Path: state.File, Text: []byte(state.Text), Variant: state.Variant, Set: state.Set, Runtime: on,
-		Without: state.Without, With: state.With, Only: state.Only, Recipes: state.RecipeFiles, Flat: o.Flat,
-	})
+	began := time.Now()
+	s, err := state.survey(on, o.Flat)
+	if err == nil && state.Runs == 0 {
+		if state.Learned.Client = tryClient(ctx, s, o); state.Learned.Client != nil {
+			s, err = state.survey(on, o.Flat)
+		}
+		state.Spent += time.Since(began)
+	}
 	if err != nil {
 		return err
 	}
 	h := &hunt{Space: s, o: o, room: room()}
 	h.play = h.playWhole
 	return h.run(ctx, state)
+}
+
+func (s *State) survey(on cluster.Runtime, flat bool) (*draw.Space, error) {
+	return draw.Survey(draw.Base{
+		Path: s.File, Text: []byte(s.Text), Variant: s.Variant, Set: slices.Concat(s.Set, s.Learned.Client), Runtime: on,
+		Without: s.Without, With: s.With, Only: s.Only, Recipes: s.RecipeFiles, Flat: flat,
+	})
 }
 
 // playWhole is the player of real runs. Repetitions run as `schism run` would run their file.

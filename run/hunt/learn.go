@@ -17,6 +17,8 @@ import (
 
 // experience is what a hunt has learned about its system.
 type experience struct {
+	// Client has the settings that limit a client program to what it can do.
+	Client []string `json:"client,omitempty"`
 	// Startup is how long the last new cluster took until it was ready.
 	Startup time.Duration `json:"startup,omitempty"`
 	// Pace is how fast the system is.

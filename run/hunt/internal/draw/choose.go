@@ -95,7 +95,12 @@ func (w *writer) choose(scope Scope, write func(*Recipe) error) (*Recipe, error)
 		slices.SortStableFunc(recipes, func(a, b *Recipe) int { return cmp.Compare(turns[a.Name].Due, turns[b.Name].Due) })
 	}
 	for i, r := range recipes {
-		now, err := turns[r.Name].Due, redraw(r, write)
+		// A recipe that waits for its first turn is tried in every choice, and may never apply.
+		now, err := turns[r.Name].Due, write(r)
+		waits := now < firstRound && turns[r.Name].Unfit != "" && scope != Opening
+		if errors.Is(err, ErrUnfit) && !waits {
+			err = redraw(r, write)
+		}
 		if errors.Is(err, ErrUnfit) {
 			if now >= firstRound { // else it keeps its first turn for a run that suits it
 				now += 1 / w.weight(r)
