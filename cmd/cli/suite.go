@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -23,9 +22,8 @@ import (
 // suiteFlags are the flags of the commands that run many scenarios.
 type suiteFlags struct {
 	runFlags
+	ci      ciFlags
 	jobs    int
-	junit   string
-	summary string
 	explain bool // print the whole result of each scenario that runs once
 }
 
@@ -33,8 +31,7 @@ type suiteFlags struct {
 func (f *suiteFlags) add(cmd *cobra.Command, jobs int) {
 	f.runFlags.add(cmd)
 	cmd.Flags().IntVar(&f.jobs, "jobs", jobs, "how many scenarios run at the same time")
-	cmd.Flags().StringVar(&f.junit, "junit", "", "write the results to this file as JUnit XML")
-	cmd.Flags().StringVar(&f.summary, "summary", "", "append the results to this file as a Markdown table")
+	f.ci.add(cmd)
 }
 
 func suiteCommand() *cobra.Command {
@@ -112,10 +109,8 @@ func (f *suiteFlags) suite(cmd *cobra.Command, entries []*suite.Entry, title str
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "%s, %d at a time, will take at least %v\n",
 		checker.ShowCount(len(entries), "run"), f.jobs, suite.Length(entries, f.jobs).Round(time.Second))
-	for _, path := range []string{f.junit, f.summary} {
-		if err := writable(path); err != nil { // before the runs, not after
-			return err
-		}
+	if err := f.ci.check(); err != nil {
+		return err
 	}
 	began := time.Now()
 	series := suite.Run(cmd.Context(), entries, f.options, f.jobs, begin, end)
@@ -125,8 +120,9 @@ func (f *suiteFlags) suite(cmd *cobra.Command, entries []*suite.Entry, title str
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "\n%s in %v; longest: %s\n", checker.ShowCount(series.Runs(), "run"),
 		time.Since(began).Round(time.Second), suite.Longest(entries))
-	warnUnwritten(cmd, errors.Join(f.writePages(cmd, entries, title, began), f.writeJUnit(entries, began),
-		f.writeSummary(entries, title)))
+	junit := func(w io.Writer) error { return suite.WriteJUnit(w, entries, began) }
+	warnUnwritten(cmd, errors.Join(f.writePages(cmd, entries, title, began),
+		f.ci.write(junit, suite.Markdown(entries, title))))
 	if os.Getenv("GITHUB_ACTIONS") == "true" {
 		fmt.Fprint(cmd.OutOrStdout(), suite.Annotations(entries, os.Getenv("GITHUB_WORKSPACE")))
 	}
@@ -134,18 +130,6 @@ func (f *suiteFlags) suite(cmd *cobra.Command, entries []*suite.Entry, title str
 		return fmt.Errorf("interrupted: %d of %d runs were not started", left, len(entries))
 	}
 	return exitWith(series.ExitStatus())
-}
-
-// writable returns an error if the file cannot be written. An empty path names no file.
-func writable(path string) error {
-	if path == "" {
-		return nil
-	}
-	trial, err := os.CreateTemp(filepath.Dir(path), ".schism-*")
-	if err != nil {
-		return fmt.Errorf("cannot write %s: %w", path, err)
-	}
-	return errors.Join(trial.Close(), os.Remove(trial.Name()))
 }
 
 // writePages writes the page of the suite, and the list of the whole store.
@@ -170,39 +154,6 @@ func (f *suiteFlags) writePages(cmd *cobra.Command, entries []*suite.Entry, titl
 		return fmt.Errorf("write the index page: %w", err)
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "suite    %s\nindex    %s\n", filepath.Join(string(dir), "index.html"), index)
-	return nil
-}
-
-// writeJUnit writes the results for CI servers, if --junit is set.
-func (f *suiteFlags) writeJUnit(entries []*suite.Entry, began time.Time) error {
-	if f.junit == "" {
-		return nil
-	}
-	var b bytes.Buffer
-	err := suite.WriteJUnit(&b, entries, began)
-	if err == nil {
-		err = os.WriteFile(f.junit, b.Bytes(), 0o644)
-	}
-	if err != nil {
-		return fmt.Errorf("write the JUnit XML: %w", err)
-	}
-	return nil
-}
-
-// writeSummary appends the results to the summary of a CI job, if --summary is set. Other commands
-// may have written to the file before.
-func (f *suiteFlags) writeSummary(entries []*suite.Entry, title string) error {
-	if f.summary == "" {
-		return nil
-	}
-	file, err := os.OpenFile(f.summary, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
-	if err == nil {
-		_, err = file.WriteString(suite.Markdown(entries, title))
-		err = errors.Join(err, file.Close())
-	}
-	if err != nil {
-		return fmt.Errorf("write the summary: %w", err)
-	}
 	return nil
 }
 

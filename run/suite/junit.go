@@ -2,83 +2,31 @@ package suite
 
 import (
 	"cmp"
-	"encoding/xml"
-	"fmt"
 	"io"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
-)
 
-// The elements of JUnit XML that CI servers read.
-type (
-	junitSuite struct {
-		XMLName  xml.Name    `xml:"testsuite"`
-		Name     string      `xml:"name,attr"`
-		Tests    int         `xml:"tests,attr"`
-		Failures int         `xml:"failures,attr"`
-		Errors   int         `xml:"errors,attr"`
-		Skipped  int         `xml:"skipped,attr"`
-		Time     string      `xml:"time,attr"` // seconds
-		Stamp    string      `xml:"timestamp,attr"`
-		Cases    []junitCase `xml:"testcase"`
-	}
-	junitCase struct {
-		Name    string        `xml:"name,attr"`
-		Class   string        `xml:"classname,attr"`
-		File    string        `xml:"file,attr"`
-		Time    string        `xml:"time,attr"`
-		Failure *junitFailure `xml:"failure,omitempty"`
-		Error   *junitFailure `xml:"error,omitempty"`
-		Skipped *struct{}     `xml:"skipped,omitempty"`
-		Output  string        `xml:"system-out,omitempty"`
-	}
-	junitFailure struct {
-		Message string `xml:"message,attr"`
-		Type    string `xml:"type,attr"` // the verdict
-		Text    string `xml:",chardata"`
-	}
+	"schism/run/internal/ci"
 )
 
 // WriteJUnit writes the results of a suite as JUnit XML. Every result that is not as expected is a
 // failure, including undecided runs. A run without a verdict is an error, and a scenario that was
 // not run is skipped.
 func WriteJUnit(w io.Writer, suite []*Entry, began time.Time) error {
-	all := junitSuite{Name: "schism", Tests: len(suite), Stamp: began.UTC().Format("2006-01-02T15:04:05")}
+	var cases []ci.Case
 	var took time.Duration
 	for _, r := range suite {
-		c := newJUnitCase(r)
-		took += r.Took
-		switch {
-		case c.Error != nil:
-			all.Errors++
-		case c.Failure != nil:
-			all.Failures++
-		case c.Skipped != nil:
-			all.Skipped++
-		}
-		all.Cases = append(all.Cases, c)
+		cases, took = append(cases, newJUnitCase(r)), took+r.Took
 	}
-	all.Time = junitSeconds(took)
-	if _, err := io.WriteString(w, xml.Header); err != nil {
-		return fmt.Errorf("write the JUnit XML: %w", err)
-	}
-	enc := xml.NewEncoder(w)
-	enc.Indent("", "  ")
-	if err := enc.Encode(all); err != nil {
-		return fmt.Errorf("write the JUnit XML: %w", err)
-	}
-	_, err := io.WriteString(w, "\n")
-	return err
+	return ci.WriteJUnit(w, cases, began, took)
 }
 
-func newJUnitCase(r *Entry) junitCase {
-	c := junitCase{
-		Name: r.Name(), Class: className(r.Path), File: filepath.ToSlash(r.Path), Time: junitSeconds(r.Took),
-	}
+func newJUnitCase(r *Entry) ci.Case {
+	c := ci.Case{Name: r.Name(), Class: className(r.Path), File: filepath.ToSlash(r.Path), Time: ci.Seconds(r.Took)}
 	why := r.complaint()
-	failure := &junitFailure{Message: firstLine(why), Type: r.Verdict(), Text: why}
+	failure := &ci.Failure{Message: firstLine(why), Type: r.Verdict(), Text: why}
 	switch {
 	case r.Err != nil:
 		c.Error = failure
@@ -108,5 +56,3 @@ func firstLine(s string) string {
 	first, _, _ := strings.Cut(s, "\n")
 	return first
 }
-
-func junitSeconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"schism/history"
+	"schism/run/internal/ci"
 )
 
 // Markdown returns the results of a suite as a table for the summary of a CI job. Runs that are not
@@ -21,7 +21,7 @@ func Markdown(suite []*Entry, title string) string {
 		}
 	}
 	return fmt.Sprintf("### %s: %d of %d as expected\n\n| | scenario | verdict | time | |\n|---|---|---|--:|---|\n%s\n",
-		markdownText(title), len(last), len(suite), strings.Join(slices.Concat(first, last), ""))
+		ci.Markdown(title), len(last), len(suite), strings.Join(slices.Concat(first, last), ""))
 }
 
 func markdownRow(mark string, r *Entry) string {
@@ -32,17 +32,9 @@ func markdownRow(mark string, r *Entry) string {
 	var lines []string
 	for _, note := range append(notes, r.Notes()...) {
 		if note != "" {
-			lines = append(lines, markdownText(note))
+			lines = append(lines, ci.Markdown(note))
 		}
 	}
-	return fmt.Sprintf("| %s | %s | %s | %.1f s | %s |\n", mark, markdownText(r.Name()), r.Verdict(), r.Took.Seconds(),
+	return fmt.Sprintf("| %s | %s | %s | %.1f s | %s |\n", mark, ci.Markdown(r.Name()), r.Verdict(), r.Took.Seconds(),
 		strings.Join(lines, "<br>"))
 }
-
-// markdownText writes text so that Markdown shows it as it is, in one line.
-func markdownText(text string) string {
-	return markdownEscapes.Replace(history.PlainLine(text))
-}
-
-var markdownEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "|", "&#124;", "\\", "&#92;",
-	"`", "&#96;", "*", "&#42;", "_", "&#95;", "[", "&#91;", "]", "&#93;", "~", "&#126;", "$", "&#36;")

@@ -15,6 +15,7 @@ import (
 	"schism/history"
 	"schism/nemesis"
 	"schism/run"
+	"schism/run/internal/ci"
 	"schism/run/runtest"
 	"schism/scenario"
 )
@@ -118,7 +119,7 @@ func TestJUnit(t *testing.T) {
 	if err := WriteJUnit(&b, sums(), time.Unix(0, 0)); err != nil {
 		t.Fatal(err)
 	}
-	var read junitSuite
+	var read ci.Suite
 	if err := xml.Unmarshal([]byte(b.String()), &read); err != nil {
 		t.Fatalf("%v in\n%s", err, b.String())
 	}
@@ -168,7 +169,7 @@ func TestClassName(t *testing.T) {
 	}
 }
 
-func kind(f *junitFailure) string {
+func kind(f *ci.Failure) string {
 	if f == nil {
 		return ""
 	}
