@@ -216,28 +216,8 @@ func (c *Cluster) send(ctx context.Context, pod, from, to string) error {
 func (c *Cluster) run(
 	ctx context.Context, namespace, pod, container string, in io.Reader, command []string,
 ) (string, error) {
-	s, err := c.runtime.API.exec(ctx, namespace, pod, container, command)
-	if err != nil {
-		return "", err
-	}
-	defer s.Close()
-	defer context.AfterFunc(ctx, func() { s.Close() })()
-	if in != nil {
-		if _, err := io.Copy(s, in); err != nil {
-			return "", err
-		}
-	}
-	if err := s.endInput(); err != nil {
-		return "", err
-	}
-	var stdout, stderr bytes.Buffer
-	err = s.copy(&stdout, &stderr)
-	if ctx.Err() != nil {
-		return stdout.String(), ctx.Err()
-	}
-	if status := exitError(0); errors.As(err, &status) {
-		err = cluster.CommandError(command, status.Error(), stdout.String(), stderr.String())
-	}
+	var stdout bytes.Buffer
+	err := c.runtime.API.run(ctx, namespace, pod, container, in, &stdout, command)
 	return stdout.String(), err
 }
 

@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"schism/cluster"
 	"schism/internal/wait"
 )
 
@@ -154,4 +156,37 @@ func statusOf(text []byte) error {
 		}
 	}
 	return errors.New(status.Message)
+}
+
+// run runs a command in a container, and copies its standard output to out.
+func (a *API) run(
+	ctx context.Context, namespace, pod, container string, in io.Reader, out io.Writer, command []string,
+) error {
+	s, err := a.exec(ctx, namespace, pod, container, command)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	defer context.AfterFunc(ctx, func() { s.Close() })()
+	if in != nil {
+		if _, err := io.Copy(s, in); err != nil {
+			return err
+		}
+	}
+	if err := s.endInput(); err != nil {
+		return err
+	}
+	var stderr bytes.Buffer
+	err = s.copy(out, &stderr)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if status := exitError(0); errors.As(err, &status) {
+		stdout := ""
+		if kept, ok := out.(fmt.Stringer); ok {
+			stdout = kept.String()
+		}
+		err = cluster.CommandError(command, status.Error(), stdout, stderr.String())
+	}
+	return err
 }

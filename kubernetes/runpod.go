@@ -1,7 +1,6 @@
 package kubernetes
 
 import (
-	"archive/tar"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -11,8 +10,6 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
-	"os/signal"
-	"path"
 	"strconv"
 	"strings"
 	"syscall"
@@ -66,6 +63,18 @@ type Order struct {
 	Path     []string // the folders of the programs that were sent
 	// Architectures are those of the machines of Place.Pods, if they are known.
 	Architectures []string
+	// Workers is above 0 for a hunt. Scenario is then its state, Args are those of schism hunt, and
+	// the workers get the Files of this pod in their order.
+	Workers int
+	Files   []string
+}
+
+func readOrder() (o Order, err error) {
+	text, err := os.ReadFile(OrderFile)
+	if err == nil {
+		err = json.Unmarshal(text, &o)
+	}
+	return o, err
 }
 
 // Namespace is the namespace of a run. Its agents need privileges.
@@ -97,10 +106,7 @@ func RunObjects(namespace, run, uid string, place Place) any {
 	account := []object{{"kind": "ServiceAccount", "name": RunPod, "namespace": namespace}}
 	bound := func(kind, name string) object { return object{"apiGroup": rbac, "kind": kind, "name": name} }
 	image := cmp.Or(place.Image, usualImage)
-	var secrets []string
-	for _, secret := range place.PullSecrets {
-		secrets = append(secrets, path.Base(secret))
-	}
+	secrets := secretNames(place)
 	pod := newPod(RunPod, run, roleRun, image, object{
 		"command": []string{"sh", "-c", waitFor, Program, "pod", "run"},
 		"env": []object{{"name": envImage, "value": image}, {"name": envPods, "value": place.Namespace},
@@ -172,17 +178,13 @@ func RunInPod(ctx context.Context, stderr io.Writer) error {
 }
 
 func carryOut(ctx context.Context, rights grant, stderr io.Writer) error {
-	text, err := os.ReadFile(OrderFile)
+	order, err := readOrder()
 	if err != nil {
-		return err
-	}
-	var order Order
-	if err := json.Unmarshal(text, &order); err != nil {
 		return err
 	}
 	err = order.run(ctx, rights, stderr)
 	// After the end of this run, the data may be those of the next one.
-	if _, missing := os.Stat(OverFile); errors.Is(err, errKilled) && missing != nil {
+	if _, missing := os.Stat(OverFile); errors.Is(err, errKilled) && missing != nil && order.Workers == 0 {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tidyTime)
 		defer cancel()
 		if failed := order.command(ctx, stderr, "pod", "tidy", scenarioFile).Run(); failed != nil {
@@ -211,22 +213,29 @@ func (o Order) run(ctx context.Context, rights grant, stderr io.Writer) error {
 	if err := rights.await(ctx); err != nil {
 		return err
 	}
-	args := []string{"run", scenarioFile, "--runtime", "kubernetes", "--out", runFolder}
-	cmd := o.command(ctx, stderr, append(args, o.Args...)...)
-	if err := cmd.Start(); err != nil {
-		return err
-	}
-	if err := os.WriteFile(PidFile, []byte(strconv.Itoa(cmd.Process.Pid)), 0o600); err != nil {
-		return err
+	args := append([]string{"run", scenarioFile, "--runtime", "kubernetes", "--out", runFolder}, o.Args...)
+	if o.Workers > 0 {
+		args = []string{"pod", "hub"}
 	}
 	var exit *exec.ExitError
-	if err := cmd.Wait(); !errors.As(err, &exit) {
+	if err := await(o.command(ctx, stderr, args...)); !errors.As(err, &exit) {
 		return err
 	}
 	if !exit.Exited() {
 		return errKilled
 	}
 	return nil // the directory of the run, or the last line, says why
+}
+
+// await runs a command that Interrupt can reach.
+func await(cmd *exec.Cmd) error {
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	if err := os.WriteFile(PidFile, []byte(strconv.Itoa(cmd.Process.Pid)), 0o600); err != nil {
+		return err
+	}
+	return cmd.Wait()
 }
 
 // command is schism with the environment of the user.
@@ -250,11 +259,4 @@ func Interrupt() error {
 		return err
 	}
 	return syscall.Kill(pid, syscall.SIGINT)
-}
-
-// Pack writes the directory of the run as a tar archive.
-func Pack(out io.Writer) error {
-	signal.Ignore(syscall.SIGPIPE)
-	packed := tar.NewWriter(out)
-	return errors.Join(packed.AddFS(os.DirFS(runFolder)), packed.Close())
 }

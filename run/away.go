@@ -47,7 +47,7 @@ func (r *run) runAway(ctx context.Context, there cluster.Remote) (*Outcome, erro
 		return nil, err
 	}
 	job := cluster.Job{
-		Run: runID(time.Now()), Place: r.s.Cluster.Kubernetes, Scenario: text,
+		Run: cluster.NewID(time.Now()), Place: r.s.Cluster.Kubernetes, Scenario: text,
 		Nodes: r.s.Cluster.Options.Program(r.o.Binary), Binary: r.o.Binary, Static: docker.Static,
 		Files: r.s.RequestFiles(), Dir: string(r.dir), Progress: receive(r.o.Progress),
 	}

@@ -3,13 +3,10 @@ package run
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 
@@ -226,7 +223,7 @@ func (r *run) start(ctx context.Context) error {
 		return err
 	}
 	r.began, r.journal.killsBefore = time.Now(), machine.MemoryKills()
-	r.id = runID(r.began)
+	r.id = cluster.NewID(r.began)
 	if err := r.s.LackingOn(r.runtime); err != nil {
 		return fmt.Errorf("the %s runtime lacks faults of the scenario: %w", r.runtime.Name(), err)
 	}
@@ -294,12 +291,6 @@ func (r *run) beginHistory(ctx context.Context) error {
 	r.view.startClock(rec.Now)
 	r.watch.RecordTo(func(e history.Event) error { _, err := rec.Record(e); return err })
 	return nil
-}
-
-func runID(now time.Time) string {
-	var b [3]byte
-	_, _ = rand.Read(b[:]) // never fails
-	return strings.ToLower(now.UTC().Format("20060102T150405")) + "-" + hex.EncodeToString(b[:])
 }
 
 // runWorkload runs clients and faults side by side until the time is up, and then undoes every

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"html/template"
 	"net/url"
+	"slices"
 	"time"
 
 	"schism/checker"
@@ -25,6 +26,14 @@ type Hunt struct {
 	Undecided []HuntReport
 	Moments   []HuntMoment
 	Recipes   []HuntRecipe
+	Known     []HuntKnown
+}
+
+// HuntKnown is a finding of an earlier hunt.
+type HuntKnown struct {
+	Name, Status string
+	Back         bool // it was fixed, and fails again
+	Reports      []HuntReport
 }
 
 // HuntRecipe is the account of a recipe.
@@ -100,6 +109,8 @@ var huntHTML string
 type huntPage struct {
 	frame
 	Findings  []HuntFinding
+	Known     []HuntKnown
+	Doubt     string // beside findings
 	Undecided []HuntReport
 	Struck    []HuntMoment
 	NotYet    []HuntMoment
@@ -109,7 +120,7 @@ type huntPage struct {
 
 // HuntPage returns the page as HTML. Like a report, it needs no network and no other file.
 func HuntPage(h Hunt) ([]byte, error) {
-	verdict, p := checker.Valid, &huntPage{Findings: h.Findings, Undecided: h.Undecided, frame: frame{
+	verdict, p := checker.Valid, &huntPage{Findings: h.Findings, Known: h.Known, Undecided: h.Undecided, frame: frame{
 		Run: h.Title, Version: h.Version, Skip: "findings",
 		Heading: "Nothing found", Lede: "No run found an anomaly. A longer hunt tries other faults.",
 		Facts: []fact{{"Time", []string{h.Spent.Round(time.Second).String()}}, {"Runs", []string{h.Runs}}},
@@ -131,12 +142,19 @@ func HuntPage(h Hunt) ([]byte, error) {
 			p.OfRuns = append(p.OfRuns, r)
 		}
 	}
+	if len(h.Known) > 0 {
+		p.Heading, p.Lede = "Nothing new", "No run found a cause besides the known ones."
+	}
 	if h.Doubt != "" {
 		verdict, p.Heading, p.Lede = checker.Unknown, "Undecided", h.Doubt
+	}
+	if slices.ContainsFunc(h.Known, func(k HuntKnown) bool { return k.Back }) {
+		verdict, p.Heading, p.Lede = checker.Invalid, "A fixed finding is back", "Its scenario fails again."
 	}
 	if n := len(h.Findings); n > 0 {
 		verdict, p.Heading = checker.Invalid, count(n, "finding", "findings")
 		p.Lede = cmp.Or(h.Advice, "What comes back has the smallest scenario that still shows it. Run it with schism run.")
+		p.Doubt = h.Doubt
 	}
 	p.show(verdict)
 	p.Title = p.Heading + " · " + h.Title + " · schism hunt"

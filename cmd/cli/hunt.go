@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,19 +14,22 @@ import (
 	"github.com/spf13/cobra"
 
 	"schism/checker"
-	"schism/history"
-	"schism/internal/lazy"
+	"schism/cmd/internal/pack"
 	"schism/run"
 	"schism/run/hunt"
+	"schism/scenario"
 )
 
 type huntFlags struct {
-	state   hunt.State
-	options hunt.Options
-	store   string
-	resume  string
-	maxDisk string
-	recipes string
+	huntResults
+	state             hunt.State
+	options           hunt.Options
+	store             string
+	resume            string
+	maxDisk           string
+	recipes           string
+	out, shard, known string
+	workers           int
 }
 
 func huntCommand() *cobra.Command {
@@ -46,6 +48,8 @@ result is a small scenario for "schism run", and a control: the same without the
 Meanwhile, it spends at least half of its time on the search for other causes.`,
 		Example: `  schism hunt db.yaml --for 30m
   schism hunt db.yaml --recipes my-recipes --only my-cut,late-heir
+  schism hunt db.yaml --shard 3/20 --known known --memory memory.json --out shards/3
+  schism hunt db.yaml --workers 20 --context staging
   schism hunt --resume store/hunt-db/2026-01-31T10-15-00`,
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: scenarioFiles,
@@ -73,6 +77,14 @@ Meanwhile, it spends at least half of its time on the search for other causes.`,
 		"stop at the first anomaly; a later --resume shrinks its scenario")
 	flags.StringVar(&f.maxDisk, "max-disk", "2GB", "maximum size of the hunt's directory")
 	flags.StringVar(&f.resume, "resume", "", "continue the interrupted hunt in this directory")
+	flags.StringVar(&f.out, "out", "", huntOutUse)
+	flags.StringVar(&f.shard, "shard", "", "do one part of the search, such as 3/20; \"schism merge\" joins the parts")
+	flags.IntVar(&f.workers, "workers", 0, "hunt in so many pods of the Kubernetes cluster that --context names")
+	flags.StringVar(&f.known, "known", "", "a folder of known findings, which run first and do not count as new")
+	f.add(cmd)
+	for _, name := range []string{"shard", "runtime", "resume"} {
+		cmd.MarkFlagsMutuallyExclusive("workers", name)
+	}
 	completeWith(cmd, "runtime", runtimeChoices)
 	return cmd
 }
@@ -85,6 +97,13 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	if f.options.Jobs < 1 && cmd.Flags().Changed("jobs") || f.state.For <= 0 {
 		return errors.New("--jobs must be 1 or more, and --for longer than 0")
 	}
+	const mostWorkers = 200
+	if cmd.Flags().Changed("workers") && (f.workers < 1 || f.workers > mostWorkers) {
+		return fmt.Errorf("--workers must be between 1 and %d", mostWorkers)
+	}
+	if err := f.check(); err != nil {
+		return err
+	}
 	state, err := f.begin(cmd, args)
 	if err != nil {
 		return err
@@ -92,6 +111,9 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	s, err := state.Scenario()
 	if err != nil {
 		return err
+	}
+	if f.workers > 0 {
+		return f.onWorkers(cmd, state, s)
 	}
 	f.options.Run.Runtime, f.options.Run.Context = state.Runtime, state.Context
 	runtime, err := run.RuntimeFor(cmd.Context(), s, f.options.Run)
@@ -109,72 +131,31 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 	f.options.Say = func(format string, args ...any) { line.print(fmt.Sprintf(format, args...)) }
 	f.options.Show = func(s hunt.State) {
 		line.show(fmt.Sprintf("%v left  %s  %s", max(0, s.For-s.Spent).Round(time.Second), s.Counts(),
-			checker.ShowCount(len(s.Findings), "finding")))
+			checker.ShowCount(len(s.Ranked()), "finding")))
 	}
 	err = hunt.Run(cmd.Context(), state, runtime, f.options)
 	line.close()
 	if err != nil && state.Runs == 0 { // there is no page
-		_ = os.Remove(f.options.Dir) // only if it is empty
-		return err
+		state = nil
 	}
-	fmt.Fprint(cmd.OutOrStdout(), huntSummary(state, f.options.Dir))
-	if doubt := state.Doubt(); doubt != "" && err == nil {
-		fmt.Fprintln(cmd.ErrOrStderr(), history.Plain(doubt))
-	}
-	switch {
-	case err != nil:
-		return err
-	case cmd.Context().Err() != nil:
-		return fmt.Errorf("interrupted; `schism hunt --resume %s` goes on", f.options.Dir)
-	case len(state.Findings) > 0:
-		return exitWith(checker.ExitNotAsExpected)
-	case state.TestedLittle():
-		return exitWith(checker.ExitUndecided)
-	}
-	return nil
+	return f.conclude(cmd, state, f.options.Dir, err)
 }
 
-var leadingComment = lazy.Regexp(`^(#.*\n)*`)
-
-// huntSummary returns what a hunt has found, with the best scenario and all that have a control.
-func huntSummary(s *hunt.State, dir string) string {
-	const longestShown = 50 // lines of a scenario; more would push the other findings off the screen
-	var b strings.Builder
-	for i, f := range s.Ranked() {
-		fmt.Fprintf(&b, "\n%s\n", f.Name)
-		status := s.Status(f)
-		if f.Recipe != "" {
-			status += " It comes from the recipe " + f.Recipe + "."
-		}
-		for _, text := range append(f.Messages(), status) {
-			b.WriteString(wrap(history.Plain(text), "  "))
-		}
-		folder, file := filepath.Join(dir, f.Name), filepath.Join(dir, f.Name+".yaml")
-		if _, err := os.Stat(folder); err == nil {
-			fmt.Fprintf(&b, "  schism pack %s\n", checker.ShowPath(folder))
-		}
-		if text, err := os.ReadFile(file); err == nil {
-			fmt.Fprintf(&b, "  schism run %s\n", checker.ShowPath(file))
-			steps := leadingComment().ReplaceAllString(string(text), "") // it repeats the lines above
-			if (i == 0 || f.Control != "") && strings.Count(steps, "\n") <= longestShown {
-				b.WriteString("\n" + indent(steps))
+// onWorkers runs the hunt in a cluster of Kubernetes.
+func (f *huntFlags) onWorkers(cmd *cobra.Command, state *hunt.State, s *scenario.Scenario) error {
+	files, err := pack.Files(s, state.File)
+	var merged *hunt.State
+	if err == nil {
+		w := hunt.Workers{Count: f.workers, Files: files, Progress: cmd.ErrOrStderr(),
+			Args: []string{"--max-disk", f.maxDisk}}
+		for _, name := range []string{"jobs", "stop-on-anomaly"} {
+			if flag := cmd.Flags().Lookup(name); flag.Changed {
+				w.Args = append(w.Args, "--"+name+"="+flag.Value.String())
 			}
 		}
+		merged, err = w.Run(cmd.Context(), *state, f.options.Dir)
 	}
-	if advice := s.Advice(); advice != "" {
-		b.WriteString("\n" + wrap(advice, ""))
-	}
-	found := checker.ShowCount(len(s.Findings), "finding")
-	if len(s.Undecided) > 0 {
-		found = checker.ShowCount(len(s.Undecided), "undecided run") + " and " + found
-	}
-	fmt.Fprintf(&b, "\n%s in %v: %s\npage     %s\n", found, s.Spent.Round(time.Second),
-		cmp.Or(s.Counts(), "no run is over"), filepath.Join(dir, "index.html"))
-	open := slices.ContainsFunc(s.Findings, func(f *hunt.Finding) bool { return !f.Examined })
-	if open || len(s.Findings)+s.Verdicts[checker.Valid.String()] == 0 {
-		fmt.Fprintf(&b, "go on    schism hunt --resume %s --for 30m\n", checker.ShowPath(dir))
-	}
-	return b.String()
+	return f.conclude(cmd, merged, f.options.Dir, err)
 }
 
 const recipesUse = "a folder with your own recipes, one in each YAML file"
@@ -191,10 +172,6 @@ func ownRecipes(folder string) (map[string]string, error) {
 	return files, nil
 }
 
-func indent(text string) string {
-	return "    " + strings.ReplaceAll(strings.TrimSuffix(text, "\n"), "\n", "\n    ") + "\n"
-}
-
 // begin returns the state of a new hunt, or of the one to resume.
 func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error) {
 	if (f.resume == "") == (len(args) == 0) {
@@ -202,7 +179,7 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 	}
 	if f.resume != "" {
 		for _, name := range []string{"runtime", "context", "store", "seed", "set", "variant", "with", "without", "only",
-			"recipes"} {
+			"recipes", "out", "shard", "known"} {
 			if cmd.Flags().Changed(name) {
 				return nil, fmt.Errorf("a hunt goes on as it began, so --resume cannot change --%s: "+
 					"leave that out, or start a new hunt", name)
@@ -234,8 +211,21 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 	}
 	f.state.Text = string(text)
 	f.state.Seed = cmp.Or(f.state.Seed, uint64(rand.Uint32()))
-	name := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))
-	dir, err := history.NewRunDir(f.store, "hunt-"+name, time.Now())
-	f.options.Dir = string(dir)
+	if cmd.Flags().Changed("shard") {
+		if f.state.Shard, err = hunt.ParseShard(f.shard); err != nil {
+			return nil, fmt.Errorf("--shard: %w", err)
+		}
+	}
+	if f.known != "" {
+		if err := f.state.ReadKnown(f.known); err != nil {
+			return nil, fmt.Errorf("--known: %w", err)
+		}
+	}
+	if f.memory != "" {
+		if err := f.state.Remember(f.memory); err != nil {
+			fmt.Fprintf(cmd.ErrOrStderr(), "! the hunt begins from nothing: %v\n", err)
+		}
+	}
+	f.options.Dir, err = huntDir(f.out, f.store, strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)))
 	return &f.state, err
 }

@@ -141,8 +141,8 @@ Exit status of run, suite and check:
 		SilenceUsage:  true,
 	}
 	root.AddCommand(agentCommand(), checkCommand(), cleanCommand(), clientCommand(), doctorCommand(), explainCommand(),
-		fetchCommand(), findingsCommand(), historyCommand(), huntCommand(), initCommand(), listCommand(), nodeCommand(),
-		packCommand(), planCommand(), podCommand(), reportCommand(), runCommand(), schemaCommand(), serveCommand(),
-		suiteCommand(), versionCommand(), zooCommand())
+		fetchCommand(), findingsCommand(), historyCommand(), huntCommand(), initCommand(), listCommand(), mergeCommand(),
+		nodeCommand(), packCommand(), planCommand(), podCommand(), reportCommand(), runCommand(), schemaCommand(),
+		serveCommand(), suiteCommand(), versionCommand(), zooCommand())
 	return root
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -8,6 +9,7 @@ import (
 	"schism/cluster/netagent"
 	"schism/kubernetes"
 	"schism/run"
+	"schism/run/hunt"
 	"schism/scenario"
 )
 
@@ -50,9 +52,24 @@ func podCommand() *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error { return kubernetes.Interrupt() },
 	}, &cobra.Command{
-		Use:  "pack",
+		Use:  "pack [WITHOUT...]",
+		RunE: func(_ *cobra.Command, args []string) error { return kubernetes.PackWithout(os.Stdout, args) },
+	}, &cobra.Command{
+		Use:  "hub",
 		Args: cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error { return kubernetes.Pack(os.Stdout) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			crew, dir, err := kubernetes.OwnCrew()
+			if err != nil {
+				return err
+			}
+			line := newStatusLine(os.Stderr)
+			say := func(format string, args ...any) { line.print(fmt.Sprintf(format, args...)) }
+			return hunt.Hub(cmd.Context(), crew, crew.Order.Workers, []byte(crew.Order.Scenario), dir, say)
+		},
+	}, &cobra.Command{
+		Use:  "work",
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error { return kubernetes.Work(cmd.Context(), os.Stderr) },
 	})
 	return pod
 }

@@ -4,7 +4,6 @@
 package remote
 
 import (
-	"archive/tar"
 	"bufio"
 	"bytes"
 	"cmp"
@@ -12,8 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -32,6 +29,10 @@ type Run struct {
 	Args     []string // more arguments of schism run
 	Dir      string   // an empty folder for what the run leaves
 	Progress io.Writer
+
+	// Workers is above 0 for a hunt, which Lasts so long. Scenario is then its state.
+	Workers int
+	Lasts   time.Duration
 }
 
 // Program is an executable, with its paths on this machine and in the pod of a run.
@@ -45,7 +46,13 @@ func (r Run) Do(ctx context.Context) error {
 		return err
 	}
 	began := time.Now()
-	if err := k.allowed(ctx, rightsFor(namespaceOf(r.ID), r.Place.Namespace)); err != nil {
+	rights := rightsFor(namespaceOf(r.ID), r.Place.Namespace)
+	if r.Workers > 0 {
+		for _, verb := range []string{"create", "delete"} {
+			rights = append(rights, right{Verb: verb, Group: "batch", Resource: "jobs", Namespace: namespaceOf(r.ID)})
+		}
+	}
+	if err := k.allowed(ctx, rights); err != nil {
 		return err
 	}
 	if r.Place.Namespace != "" {
@@ -203,7 +210,7 @@ func (k kubectl) bring(ctx context.Context, id, dir string) error {
 	if err != nil {
 		return err
 	}
-	unpacking := unpack(pipe, dir)
+	unpacking := kubernetes.Unpack(pipe, dir)
 	_, _ = io.Copy(io.Discard, pipe)
 	if err := packed.Wait(); err != nil {
 		if strings.Contains(complaints.String(), notFound) {
@@ -215,38 +222,6 @@ func (k kubectl) bring(ctx context.Context, id, dir string) error {
 		return fmt.Errorf("cannot bring the directory of the run: %w", unpacking)
 	}
 	return nil
-}
-
-func unpack(packed io.Reader, dir string) error {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	files := tar.NewReader(packed)
-	for {
-		header, err := files.Next()
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if header.Typeflag != tar.TypeReg {
-			continue
-		}
-		if err := root.MkdirAll(filepath.Dir(header.Name), 0o755); err != nil {
-			return err
-		}
-		file, err := root.Create(header.Name)
-		if err != nil {
-			return err
-		}
-		_, err = io.Copy(file, files)
-		if err := errors.Join(err, file.Close()); err != nil {
-			return err
-		}
-	}
 }
 
 // remove removes everything of a run. The cluster goes on with it when this returns.

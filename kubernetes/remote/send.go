@@ -38,6 +38,11 @@ func (r Run) send(ctx context.Context, k kubectl) error {
 	if _, err := k.add(ctx, kubernetes.RunObjects(own, r.ID, uid, place)); err != nil {
 		return err
 	}
+	if r.Workers > 0 {
+		if _, err := k.add(ctx, kubernetes.WorkerObjects(own, r.ID, place, r.Workers, r.Lasts)); err != nil {
+			return err
+		}
+	}
 	if err := k.awaitPod(ctx, r.ID); err != nil {
 		return err
 	}
@@ -145,9 +150,10 @@ func (r Run) upload(ctx context.Context, k kubectl, architectures []string) erro
 	if err != nil {
 		return err
 	}
-	order := kubernetes.Order{Scenario: string(r.Scenario), Args: r.Args, Architectures: architectures}
+	order := kubernetes.Order{Scenario: string(r.Scenario), Args: r.Args, Architectures: architectures,
+		Workers: r.Workers}
 	for _, p := range programs {
-		order.Path = append(order.Path, filepath.Dir(p.To))
+		order.Path, order.Files = append(order.Path, filepath.Dir(p.To)), append(order.Files, p.To)
 	}
 	order.Path = slices.Compact(order.Path)
 	for _, found := range variable().FindAllSubmatch(r.Scenario, -1) {

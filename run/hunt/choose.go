@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 
 	"schism/run/hunt/internal/draw"
@@ -17,6 +18,23 @@ import (
 //
 // Deprecated: No function takes it. State has the same fields.
 type Base draw.Base
+
+// Shard is the part of a hunt that one machine does. The zero value is the whole hunt.
+type Shard draw.Shard
+
+// ParseShard reads a text such as 3/20.
+func ParseShard(text string) (s Shard, err error) {
+	const most = 1000
+	index, of, _ := strings.Cut(text, "/")
+	s.Index, _ = strconv.Atoi(strings.TrimSpace(index)) // 0 is refused
+	s.Of, _ = strconv.Atoi(strings.TrimSpace(of))
+	if s.Index--; s.Index < 0 || s.Index >= s.Of || s.Of > most {
+		return s, fmt.Errorf("%q is no shard: write 3/20 for the third of twenty, from 1 and with at most %d", text, most)
+	}
+	return s, nil
+}
+
+func (s Shard) String() string { return fmt.Sprintf("%d/%d", s.Index+1, s.Of) }
 
 // Scenario reads the scenario of a hunt, without its faults and what it expects of them.
 func (s *State) Scenario() (*scenario.Scenario, error) {
@@ -68,7 +86,7 @@ func (h *hunt) drawRun(n int) (one draw.Run, measured chan struct{}, err error) 
 		}
 		maps.Copy(l.Turns, learned.Turns)
 		l.Startup, l.Slower = learned.Startup, learned.Slower
-		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due()
+		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due(h.Shard)
 		l.Ease, l.Pace, l.Without = learned.Ease, draw.Pace(learned.Pace), append(h.avoided(random), futile...)
 		l.Running, measured = maps.Clone(h.openings), h.measured
 	})

@@ -22,8 +22,8 @@ import (
 )
 
 // tryClient finds the workloads of a client program that does not name them. Most programs have
-// only a few, and each run with another one would prove nothing, and start a process for each error.
-// It returns settings for all runs.
+// only a few, and each run with another one would prove nothing, and start a process for each
+// error. It returns settings for all runs.
 func tryClient(ctx context.Context, space *draw.Space, o Options) []string {
 	s, err := space.Parse()
 	if err != nil || !space.Chooses("workload.name") || !space.Chooses("workload.mix") {

@@ -9,6 +9,9 @@
 //	shrink a finding    examiner.go runs the smaller scenarios that internal/shrink proposes
 //	find its control    control.go
 //
+// Hunts work together through files alone: merge.go joins shards, known.go reads the findings of
+// earlier hunts, and memory.go what they have learned. workers.go runs shards on Kubernetes.
+//
 // The three packages below it run nothing and keep no state. This package has the jobs (jobs.go),
 // the State, and the directory with its page. The search keeps at least half of the jobs while the
 // examiner works.

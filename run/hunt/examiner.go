@@ -76,6 +76,8 @@ func (e *examiner) examine(ctx context.Context, f *Finding) error {
 		e.o.Say("! %s cannot be examined: %v", f.Name, err)
 		e.update(func() { f.Examined = true })
 		return nil
+	case f.Known != "":
+		return e.testOthers(ctx, f)
 	case f.Share == 0:
 		return e.comeBack(ctx, f, now)
 	case f.awaitsControl() && (f.Stage > shrinkingSettings || len(f.Rejected) > 0):

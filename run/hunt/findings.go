@@ -43,6 +43,7 @@ func (fs findings) assign(n int) {
 		default:
 			f.Runs = union(f.Runs, []int{n})
 			f.add(name, seen.Messages[name], seen.LastWords)
+			f.Examined = f.Examined && f.untested(seen) == nil
 		}
 	}
 }

@@ -83,26 +83,27 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 	// which nothing touches, and so runs far less often.
 	defer runtime.KeepAlive(make([]byte, 32<<20))
 	began := time.Now()
-	s, err := state.survey(on, o.Flat)
+	s, err := draw.Survey(state.base(on, o.Flat))
 	if err == nil && state.Runs == 0 {
 		if state.Learned.Client = tryClient(ctx, s, o); state.Learned.Client != nil {
-			s, err = state.survey(on, o.Flat)
+			s, err = draw.Survey(state.base(on, o.Flat))
 		}
-		state.Spent += time.Since(began)
 	}
 	if err != nil {
 		return err
 	}
+	state.Name, state.Binaries = s.Name, digests(s)
+	state.Spent += time.Since(began)
 	h := &hunt{Space: s, o: o, room: room()}
 	h.play = h.playWhole
 	return h.run(ctx, state)
 }
 
-func (s *State) survey(on cluster.Runtime, flat bool) (*draw.Space, error) {
-	return draw.Survey(draw.Base{
+func (s *State) base(on cluster.Runtime, flat bool) draw.Base {
+	return draw.Base{
 		Path: s.File, Text: []byte(s.Text), Variant: s.Variant, Set: slices.Concat(s.Set, s.Learned.Client), Runtime: on,
-		Without: s.Without, With: s.With, Only: s.Only, Recipes: s.RecipeFiles, Flat: flat,
-	})
+		Without: s.Without, With: s.With, Only: s.Only, Recipes: s.RecipeFiles, Flat: flat, Shard: draw.Shard(s.Shard),
+	}
 }
 
 // playWhole is the player of real runs. Repetitions run as `schism run` would run their file.
@@ -149,6 +150,9 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 	defer stop()
 	defer h.update(h.sayUnused)
 	h.sayFixed()
+	if err := h.runKnown(ctx); err != nil {
+		return err
+	}
 	workers, ctx := errgroup.WithContext(ctx)
 	workers.Go(func() error {
 		h.sayProgress(ctx)

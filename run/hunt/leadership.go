@@ -27,7 +27,7 @@ func (l *leadership) learn(h *history.History, retries bool) string {
 		if gap, over := writeGap(h, f); over {
 			gaps = append(gaps, gap)
 		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover && (killed || !l.Known) {
-			l.Known, l.Leads = true, true
+			l.Known, l.Leads, l.Failover = true, true, 0
 			return "no node takes over from the leader, so later runs do not wait for that"
 		}
 	}

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -38,6 +39,8 @@ type experience struct {
 	Moments moments `json:"moments,omitempty"`
 	// Leader is what happens when the leader fails.
 	Leader leadership `json:"leader,omitzero"`
+	// Earlier is nil unless the hunt goes on from the memory of another one.
+	Earlier *earlier `json:"earlier,omitempty"`
 	// Turns says which recipes come next.
 	Turns draw.Turns `json:"turns,omitempty"`
 }
@@ -59,9 +62,15 @@ func (l *experience) measure(one draw.Run, past *history.History) string {
 	l.Pace.learnLatency(past)
 	switch retry := one.Workload.Retry; one.Recipe.Name {
 	case draw.Failovers:
-		return l.Leader.learn(past, retry != "" && retry != workload.RetryNone)
+		return l.Leader.learn(past, retry != "" && retry != workload.RetryNone) + l.compare()
 	case draw.FullSpeed:
-		return l.Pace.learnCapacity(past)
+		remembered := l.Pace.Capacity
+		if l.Earlier != nil && remembered == l.Earlier.Capacity {
+			l.Pace.Capacity = 0
+		}
+		said := l.Pace.learnCapacity(past)
+		l.Pace.Capacity = cmp.Or(l.Pace.Capacity, remembered)
+		return said + l.compare()
 	}
 	return ""
 }
@@ -149,7 +158,11 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 	for _, i := range random.Perm(len(h.state.Findings)) {
 		f := h.state.Findings[i]
 		needs := causes.OfFaults(f.Needs) // settings vary anyway
-		if len(needs) == 0 || random.Float64() >= min(2.0/3, 4*float64(len(f.Runs))/float64(runs)) {
+		often := 2.0 / 3
+		if f.Known == "" {
+			often = min(often, 4*float64(len(f.Runs))/float64(runs))
+		}
+		if len(needs) == 0 || random.Float64() >= often {
 			continue
 		}
 		need := needs[random.IntN(len(needs))]

@@ -2,6 +2,8 @@ package hunt
 
 import (
 	"cmp"
+	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 
@@ -113,10 +115,14 @@ func (all moments) only(calls bool) moments {
 }
 
 // due returns copies of the moments that the hunt can provoke, the most urgent first: those whose
-// turn it is, and of these the rare ones.
-func (all moments) due() (due []draw.Moment) {
+// turn it is, of these the ones that the shard owns, and then the rare ones.
+func (all moments) due(shard draw.Shard) (due []draw.Moment) {
+	distance := func(m *moment) int { return shard.Distance(int(crc32.ChecksumIEEE([]byte(m.key())) >> 1)) }
 	sorted := slices.SortedStableFunc(slices.Values(all), func(a, b *moment) int {
-		return cmp.Or(a.turn()-b.turn(), a.Count-b.Count)
+		if turns := a.turn() - b.turn(); turns != 0 || shard.Of <= 1 {
+			return cmp.Or(turns, a.Count-b.Count)
+		}
+		return cmp.Or(distance(a)-distance(b), a.Count-b.Count)
 	})
 	for _, m := range sorted {
 		own := draw.Moment(*m)
@@ -126,6 +132,25 @@ func (all moments) due() (due []draw.Moment) {
 		}
 	}
 	return due
+}
+
+func (m *moment) key() string { return fmt.Sprint(m.Line, "\n", m.Call, "\n", m.After) }
+
+// merge adds the moments of another shard. The counts are the greater ones and not the sums, since
+// both may have begun with the same memory.
+func (all *moments) merge(other moments) {
+	known := make(map[string]*moment)
+	for _, m := range *all {
+		known[m.key()] = m
+	}
+	for _, m := range other {
+		if own := known[m.key()]; own != nil {
+			own.Count, own.Runs, own.Tried = max(own.Count, m.Count), max(own.Runs, m.Runs), max(own.Tried, m.Tried)
+			own.Struck, own.Missed = max(own.Struck, m.Struck), max(own.Missed, m.Missed)
+		} else if all.makeRoom(m.Call != "") {
+			*all = append(*all, m)
+		}
+	}
 }
 
 // turn counts the attempts at a moment, and a miss twice. Two kinds begin one turn late: one that

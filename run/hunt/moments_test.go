@@ -36,7 +36,7 @@ func ofMoments(t *testing.T, set string) *draw.Space {
 
 func atMoments(t *testing.T, in *draw.Space, all moments, n int) *scenario.Scenario {
 	t.Helper()
-	one, err := in.Draw(draw.Lessons{Moments: all.due(), Turns: make(draw.Turns)}, 1, n)
+	one, err := in.Draw(draw.Lessons{Moments: all.due(draw.Shard{}), Turns: make(draw.Turns)}, 1, n)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func TestMoments_Schedules(t *testing.T) {
 	learnFrom(t, &all, shown)
 	learnFrom(t, &all, census.Census{Kinds: []*census.Kind{
 		{Line: "no space", Causes: []census.Cause{{Fault: "full-disk: one"}}}}})
-	if got := all.only(false).due()[0].Line; got != "sending a snapshot" {
+	if got := all.only(false).due(draw.Shard{})[0].Line; got != "sending a snapshot" {
 		t.Errorf("%q is due first", got)
 	}
 	space, provoked := ofMoments(t, "workload.rate=600/s"), make(map[string]bool)
@@ -98,8 +98,8 @@ func TestMoments_Bounded(t *testing.T) {
 		}
 		learnFrom(t, &all, census.Census{Kinds: kinds})
 	}
-	if len(all) != mostMoments || all.due()[0].Line != "usual" {
-		t.Errorf("%d moments, and %q is due first", len(all), all.due()[0].Line)
+	if len(all) != mostMoments || all.due(draw.Shard{})[0].Line != "usual" {
+		t.Errorf("%d moments, and %q is due first", len(all), all.due(draw.Shard{})[0].Line)
 	}
 }
 

@@ -26,6 +26,13 @@ func (h *hunt) writePage() error {
 	page := report.Hunt{Title: h.Name, Version: judge.Version(), Spent: h.state.Spent, Runs: h.state.Counts(),
 		Doubt: h.state.Doubt(), Advice: h.state.Advice(), Undecided: h.reports("run", h.state.Undecided),
 		Moments: h.state.Learned.Moments.rows(), Recipes: h.accounts()}
+	for _, k := range h.state.Known {
+		row := report.HuntKnown{Name: k.Name, Status: k.Status(), Back: k.isBack()}
+		if f := h.state.findingOf(k); f != nil {
+			row.Reports = h.reports("run", f.Runs)
+		}
+		page.Known = append(page.Known, row)
+	}
 	for i, f := range h.state.Ranked() {
 		text, _ := os.ReadFile(h.findings().file(f)) // the hunt has said so if there is none
 		control, _ := os.ReadFile(h.findings().controlFile(f))
@@ -109,10 +116,12 @@ func (f *Finding) Messages() []string {
 	return all
 }
 
-// Ranked returns the findings, first those with a control, and then those that the hunt knows best.
+// Ranked returns the findings that are not known, first those with a control, and then those that
+// the hunt knows best.
 func (s *State) Ranked() []*Finding {
 	controlled := func(f *Finding) int { return min(len(f.Control), 1) }
-	return slices.SortedStableFunc(slices.Values(s.Findings), func(a, b *Finding) int {
+	all := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return f.Known != "" })
+	return slices.SortedStableFunc(slices.Values(all), func(a, b *Finding) int {
 		return cmp.Or(controlled(b)-controlled(a), b.Stage-a.Stage, len(s.Suspects(a))-len(s.Suspects(b)))
 	})
 }
@@ -120,16 +129,21 @@ func (s *State) Ranked() []*Finding {
 // Advice says how many findings may repeat others, so that their number is not taken for that of
 // the bugs. It is empty if none does.
 func (s *State) Advice() string {
-	suspect := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return len(s.Suspects(f)) == 0 })
+	all := s.Ranked()
+	suspect := slices.DeleteFunc(slices.Clone(all), func(f *Finding) bool { return len(s.Suspects(f)) == 0 })
 	if len(suspect) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("%d of the %d findings may have the cause of another one. Fix the others first, and hunt again.",
-		len(suspect), len(s.Findings))
+		len(suspect), len(all))
 }
 
 // Status says how often a finding comes back, and whether it may belong to another one.
 func (s *State) Status(f *Finding) string {
+	if known := s.mayBeKnown(f); known != nil {
+		return fmt.Sprintf("%s It may be the known finding %s, which only its smallest scenario can show.", f.Often(),
+			known.Known)
+	}
 	if names := s.Suspects(f); len(names) > 0 {
 		return fmt.Sprintf("%s It may have the same cause as %s.", f.Often(), strings.Join(names, " or "))
 	}
@@ -187,6 +201,10 @@ func showRuns(runs []int) string {
 // Doubt says why a hunt does not show that the system is sound, even without a finding. It is empty
 // if there is no such reason.
 func (s *State) Doubt() string {
+	return strings.TrimSpace(strings.Join(append(slices.Clone(s.Gaps), s.doubtOfRuns()), " "))
+}
+
+func (s *State) doubtOfRuns() string {
 	switch wasted, all := s.wastedRuns(); {
 	case s.Bypassed != "":
 		return fmt.Sprintf("Faults of links miss these nodes (%s). So the hunt does not test partitions or slow links: "+

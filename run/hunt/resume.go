@@ -26,7 +26,8 @@ func (h *hunt) load(ctx context.Context, state *State) error {
 	h.jobs = newJobs(h.o.Jobs)
 	h.jobs.spare = 2 * h.o.Jobs
 	h.examiner = examiner{findings: h.findings(), host: h, jobs: h.jobs}
-	state.Format = format
+	state.Format, state.Gaps = format, nil // it now does what missing shards have left
+	h.recall()
 	if state.Verdicts == nil {
 		state.Verdicts = make(map[string]int)
 	}

@@ -18,20 +18,69 @@ import (
 func (e *examiner) split(ctx context.Context, f *Finding, needs []string) error {
 	var whole *shrink.Candidate
 	e.locked(func() { whole = e.mixedRun(f, needs) })
-	if whole != nil {
-		for c := range whole.Without(needs) {
-			c.What = "whether its other faults show it too"
-			_, t, err := e.sample(ctx, f, c, func(t tally) int { return t.missing(1, confirm) })
-			if err == nil {
-				err = e.keep(t)
-			}
-			if err != nil {
-				return err
-			}
-		}
+	if err := e.runWithout(ctx, f, whole, needs); err != nil {
+		return err
 	}
 	e.update(func() { f.Split = true })
 	return nil
+}
+
+// runWithout runs a scenario, which may be nil, without some faults. It keeps a run that still
+// shows the anomaly.
+func (e *examiner) runWithout(ctx context.Context, f *Finding, whole *shrink.Candidate, needs []string) error {
+	if whole == nil {
+		return nil
+	}
+	for c := range whole.Without(needs) {
+		c.What = "whether its other faults show it too"
+		_, t, err := e.sample(ctx, f, c, func(t tally) int { return t.missing(1, confirm) })
+		if err == nil {
+			err = e.keep(t)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// testOthers is all the examination that a known finding gets. It splits each run that has other
+// faults for the first time, so that a known cause hides no new one.
+func (e *examiner) testOthers(ctx context.Context, f *Finding) error {
+	var whole *shrink.Candidate
+	var others []string
+	e.locked(func() {
+		for _, n := range f.Runs {
+			if others = f.untested(e.state.Seen[n]); others != nil {
+				whole, _ = e.scenarioOf(n, f.Anomalies[0]) // nil if its directory is gone
+				break
+			}
+		}
+	})
+	if err := e.runWithout(ctx, f, whole, f.Needs); err != nil {
+		return err
+	}
+	e.update(func() { f.Tested, f.Examined = union(f.Tested, others), others == nil })
+	return nil
+}
+
+// untested returns the faults of a run that a known finding does not need, if one of them is new.
+func (f *Finding) untested(seen *sighting) []string {
+	if f.Known == "" || seen == nil || f.stuck() || !slices.Contains(seen.Anomalies, f.Anomalies[0]) {
+		return nil
+	}
+	others := besides(causes.Strongest(seen.until(f.Anomalies[0])), f.Needs)
+	if causes.Subset(others, f.Tested) {
+		return nil
+	}
+	return others
+}
+
+// besides returns the traits that have none of the effects that a finding needs.
+func besides(traits, needs []string) []string {
+	return slices.DeleteFunc(slices.Clone(traits), func(trait string) bool {
+		return causes.Overlap(causes.Effects(trait), needs)
+	})
 }
 
 // mixedRun returns the scenario of one of its runs whose other faults no finding explains, or nil.
@@ -43,9 +92,7 @@ func (fs findings) mixedRun(f *Finding, needs []string) *shrink.Candidate {
 		if seen == nil || !slices.Contains(seen.Anomalies, anomaly) || seen.Took > longest || f.stuck() {
 			continue
 		}
-		rest := slices.DeleteFunc(slices.Clone(seen.until(anomaly)), func(trait string) bool {
-			return causes.Overlap(causes.Effects(trait), needs)
-		})
+		rest := besides(seen.until(anomaly), needs)
 		known := fs.state.cause(anomaly, &sighting{Has: rest, LastWords: seen.LastWords})
 		if len(causes.OfFaults(rest)) > 0 && (known == nil || known == f && f.Stage == shrinkingFaults) {
 			if s, err := fs.scenarioOf(n, anomaly); err == nil { // else its directory is gone

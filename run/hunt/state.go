@@ -28,6 +28,17 @@ type State struct {
 	Seed    uint64   `json:"seed"`
 	// RecipeFiles has the user's own recipes: the texts of their files, by their paths.
 	RecipeFiles map[string]string `json:"recipe_files,omitempty"`
+	// Shard is the part of the search that this hunt does.
+	Shard Shard `json:"shard,omitzero"`
+	// Known are the findings in the user's folder KnownDir.
+	Known    []*Known `json:"known,omitempty"`
+	KnownDir string   `json:"known_dir,omitempty"`
+
+	Name string `json:"name,omitempty"` // of the scenario
+	// Binaries has the digests of schism and of the system's programs, by their names.
+	Binaries map[string]string `json:"binaries,omitempty"`
+	// Gaps say what a merged hunt lacks.
+	Gaps []string `json:"gaps,omitempty"`
 
 	For      time.Duration  `json:"for"`
 	Spent    time.Duration  `json:"spent"`
@@ -104,6 +115,10 @@ type Finding struct {
 	Aliases []string `json:"aliases,omitempty"`
 	// Control is the change after which the scenario is valid; empty: none is known.
 	Control string `json:"control,omitempty"`
+	// Known is the name of the known finding that it is; empty: it is new. Tested are the other faults
+	// of its runs, which have run without its own.
+	Known  string   `json:"known,omitempty"`
+	Tested []string `json:"tested,omitempty"`
 	// Rejected are the changes that were tried in vain in this stage.
 	Rejected []Attempt `json:"rejected,omitempty"`
 }

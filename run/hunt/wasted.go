@@ -96,10 +96,11 @@ func (s *State) wastedRuns() (wasted, all int) {
 }
 
 // TestedLittle reports whether a hunt without a finding says little about the system: more than a
-// third of its runs proved nothing, none was valid, or the nodes went around its faults.
+// third of its runs proved nothing, none was valid, the nodes went around its faults, or shards
+// lack.
 func (s *State) TestedLittle() bool {
 	wasted, all := s.wastedRuns()
-	return 3*wasted > all || s.Verdicts[checker.Valid.String()] == 0 || s.Bypassed != ""
+	return 3*wasted > all || s.Verdicts[checker.Valid.String()] == 0 || s.Bypassed != "" || len(s.Gaps) > 0
 }
 
 // whyWasted names the most frequent cause of the runs that proved nothing, and what to change.

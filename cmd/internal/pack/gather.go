@@ -85,6 +85,28 @@ func gather(text []byte, s *scenario.Scenario, o Options) (*needed, error) {
 	return n, n.err
 }
 
+// Files returns the files of this machine that a scenario needs, with all values that it lets vary.
+// file is that of the scenario.
+func Files(s *scenario.Scenario, file string) ([]string, error) {
+	all := mentioned([]string{file})[1:]
+	for _, one := range s.Combinations() {
+		text, err := one.Encode()
+		if err != nil {
+			return nil, err
+		}
+		n, err := gather(text, one, Options{})
+		if err != nil {
+			return nil, err
+		}
+		p := one.Program("")
+		all = slices.Concat(all, slices.Collect(maps.Values(n.files)), p.Tools, []string{p.Binary})
+	}
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(path string) bool {
+		return !filepath.IsAbs(path) || path == os.DevNull
+	}), nil
+}
+
 // scalars returns the value of a key, or all values below it.
 func scalars(n *yaml.Node, key string) []*yaml.Node { return leaves(yamlnode.Field(n, key)) }
 

@@ -149,6 +149,9 @@ func (w *writer) weight(r *Recipe) float64 {
 // hunt tries the rare ones too. Whole runs always begin in the same order. For episodes the seed
 // decides, so that several short hunts try different ones.
 func (w *writer) firstTurn(r *Recipe) float64 {
+	if r.Scope != Opening && !w.owns(r.Name) { // another shard begins with it
+		return firstRound + w.random.Float64()/w.weight(r)
+	}
 	share := firstRound / 2
 	if r.Scope == Episode {
 		share *= 2 * w.random.Float64()

@@ -30,9 +30,10 @@ type draft struct {
 
 // newDraft chooses everything but the faults.
 func (s *Space) newDraft(l Lessons, seed uint64, n int) (d *draft, err error) {
-	group := (n - 1) / GroupSize
+	group := s.Shard.group((n - 1) / GroupSize)
+	place := group*GroupSize + (n-1)%GroupSize + 1 // in the whole hunt
 	ofGroup := rand.New(rand.NewPCG(seed+1, uint64(group)))
-	d = &draft{Space: s, lessons: l, number: n, random: rand.New(rand.NewPCG(seed, uint64(n))),
+	d = &draft{Space: s, lessons: l, number: n, random: rand.New(rand.NewPCG(seed, uint64(place))),
 		combination: s.combination(seed, group)}
 	d.settings = []string{fmt.Sprintf("name=%s-%d", d.Name, n), fmt.Sprintf("seed=%d", 1+d.random.IntN(1_000_000))}
 	if d.base, err = d.parse(d.combination, d.settings...); err != nil {

@@ -8,6 +8,9 @@ import (
 	"schism/workload"
 )
 
+// measuring is the part of this opening that each shard and each night has for itself.
+const measuring = "measuring"
+
 // fullSpeed lets the clients of the next workload send as fast as answers come. The calm before
 // shows the latency, and the burst the capacity.
 func (e *episode) fullSpeed() steps {
@@ -18,8 +21,9 @@ func (e *episode) fullSpeed() steps {
 		return e.lacks("it needs the fault load")
 	}
 	names := append([]string{"register", "counter", "append"}, workload.Names()...)
+	first := e.opens(measuring)
 	if !slices.ContainsFunc(names, func(name string) bool {
-		if !e.opens(name) {
+		if due := e.owns(name) && e.opens(name); !due && !first {
 			return false
 		}
 		e.prefer(name, "")

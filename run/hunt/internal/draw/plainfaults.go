@@ -8,6 +8,8 @@ import (
 	"schism/nemesis"
 )
 
+const plainFaults = "plain-faults"
+
 // plainFaults strikes with the next kind of fault at the leader, and then at all nodes. A run has
 // only one kind, so a bug that is easy to find hides no other.
 func (e *episode) plainFaults() steps {
@@ -17,7 +19,7 @@ func (e *episode) plainFaults() steps {
 		return k.Form.Class != nemesis.Changes && k.Name != "load" && (e.drift >= leastDrift || !drifts(k))
 	})
 	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
-	i := slices.IndexFunc(kinds, func(k nemesis.Kind) bool { return e.opens(k.Name) })
+	i := slices.IndexFunc(kinds, func(k nemesis.Kind) bool { return e.owns(k.Name) && e.opens(k.Name) })
 	if i < 0 {
 		return e.lacks("each fault has had its turn")
 	}

@@ -66,7 +66,7 @@ func inGo() []*Recipe {
 		{Name: FullSpeed, Scope: Opening, Weight: 2, write: (*episode).fullSpeed,
 			About: "Each workload runs once as fast as answers come, on two keys and without a failure. It shows " +
 				"lost updates under contention, and which load later runs can have."},
-		{Name: "plain-faults", Scope: Opening, Weight: 1, write: (*episode).plainFaults,
+		{Name: plainFaults, Scope: Opening, Weight: 1, write: (*episode).plainFaults,
 			About: "Each kind of fault has one run, in which it strikes the leader and then all nodes. " +
 				"It shows files that are rewritten without fsync, and other bugs that need only one fault."},
 

@@ -29,6 +29,7 @@ type Base struct {
 	// Recipes has the user's own recipes: the texts of their files, by their paths.
 	Recipes map[string]string
 	Flat    bool // no fault strikes during another one
+	Shard   Shard
 }
 
 // Space is what the runs of a hunt can differ in.
@@ -62,12 +63,8 @@ func (b Base) Plain() (*scenario.Scenario, error) {
 // Survey finds out what can vary, by asking scenario.Parse about each setting and each fault. It
 // reports the mistakes in the user's recipes.
 func Survey(b Base) (*Space, error) {
-	s := &Space{Base: b}
-	all, err := All(b.Recipes)
+	s, err := Outline(b)
 	if err != nil {
-		return nil, err
-	}
-	if s.recipes, err = selected(all, b.Only, b.Without); err != nil {
 		return nil, err
 	}
 	for _, survey := range []func() error{s.surveySettings, s.surveyFaults, s.checkOwnRecipes} {
@@ -76,6 +73,15 @@ func Survey(b Base) (*Space, error) {
 		}
 	}
 	return s, nil
+}
+
+// Outline returns a space that knows only its recipes. It needs none of the scenario's files.
+func Outline(b Base) (*Space, error) {
+	all, err := All(b.Recipes)
+	if err == nil {
+		all, err = selected(all, b.Only, b.Without)
+	}
+	return &Space{Base: b, recipes: all}, err
 }
 
 func (s *Space) surveySettings() error {

@@ -1,0 +1,94 @@
+package hunt
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"gopkg.in/yaml.v3"
+)
+
+func TestKnown(t *testing.T) {
+	folder := filepath.Join(t.TempDir(), "known")
+	for _, night := range []struct {
+		name   string
+		play   player
+		status int
+		known  string // its status
+		news   string
+	}{
+		{"the first bug", losing("kill"), 1, "", "[kill]"},
+		{"it is known", losing("kill"), 0, "still fails", ""},
+		{"it hides no other", losing("kill", "partition"), 1, "still fails", "[partition]"},
+		{"both are fixed", losing(), 0, "seems fixed: 3 of 3 runs were valid", ""},
+		{"they stay so", losing(), 0, "is still fixed", ""},
+		{"the first is back", losing("kill"), 1, "was fixed, and is back", "[kill]"},
+	} {
+		state := small(3 * time.Minute)
+		if night.news == "" {
+			state.For = time.Minute
+		}
+		if err := state.ReadKnown(folder); err != nil {
+			t.Fatal(err)
+		}
+		dir := hunted(t, state, night.play, "")
+		state, dir = merged(t, dir)
+		known, news := "", ""
+		if len(state.Known) > 0 {
+			known = state.Known[0].Status()
+		}
+		for _, f := range state.Ranked() {
+			news += fmt.Sprint(f.Needs)
+		}
+		if state.ExitStatus() != night.status || !strings.HasPrefix(known, night.known) || news != night.news {
+			t.Fatalf("%s: status %d, the known one %s, and the new ones need %s", night.name, state.ExitStatus(), known, news)
+		}
+		var junit strings.Builder
+		err := state.WriteJUnit(&junit, dir)
+		if err != nil || strings.Contains(junit.String(), "<failure") != (night.status == 1) {
+			t.Errorf("%s: %v\n%s", night.name, err, &junit)
+		}
+		if _, err := state.SaveKnown(dir, folder); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// A known finding runs with today's system, and with its own faults and choices.
+func TestKnown_Scenario(t *testing.T) {
+	folder := t.TempDir()
+	const text = "\ufeff# 2 of 10 runs of this\r\n# file found crashed-node.\r\n# Last words: panic: x\r\nname: old\r\n" +
+		"cluster: {nodes: 5, options: {snapshot-entries: 1, pre-vote: false}}\r\nnemesis: [{at: 1s, kill: n5}]\r\n" +
+		"expect: {verdict: invalid, anomalies: [crashed-node]}\r\n"
+	if err := os.WriteFile(filepath.Join(folder, "old.YML"), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	h := &hunt{Space: surveyed(t, store), state: new(State)}
+	if err := h.state.ReadKnown(folder); err != nil {
+		t.Fatal(err)
+	}
+	k := h.state.Known[0]
+	s, err := h.scenarioOfKnown(k)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := string(s.Text)
+	if k.Fixed || k.needed() != 33 || fmt.Sprint(k.Anomalies, k.LastWords) != "[crashed-node] [panic: x]" ||
+		strings.Contains(got, "pre-vote") || !strings.Contains(got, "snapshot-entries: 1") ||
+		!strings.Contains(got, "control: true") || !strings.Contains(got, "kill: n5") {
+		t.Errorf("%+v runs as\n%s", k, got)
+	}
+}
+
+func TestKnown_RelativePaths(t *testing.T) {
+	got, err := rewrite("# a\ncluster: {binary: /src/db/bin/db, tools: [/usr/bin/sh], env: {dir: /src/x}}\n"+
+		"client: {dir: /src/db}\n", func(root *yaml.Node) { relative(root, "", "/src/db/known") })
+	for _, want := range []string{"# a\n", "binary: ../bin/db", "/usr/bin/sh", "dir: /src/x", "dir: .."} {
+		if err != nil || !strings.Contains(string(got), want) {
+			t.Errorf("%v: no %s in\n%s", err, want, got)
+		}
+	}
+}
