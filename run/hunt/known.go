@@ -71,10 +71,14 @@ func (s *State) findingOf(k *Known) *Finding {
 }
 
 // mayBeKnown returns the known finding that a new one may turn out to be when it shrinks, or nil.
+// One cause often has several anomalies, so its faults are enough. Only a crash has its own words.
 func (s *State) mayBeKnown(f *Finding) *Finding {
+	if f.Stage != shrinkingFaults || f.Examined {
+		return nil
+	}
 	for _, known := range s.Findings {
-		if known.Known != "" && f.Stage == shrinkingFaults && !f.Examined &&
-			known.asCause().Explains(f.Anomalies[0], f.LastWords, f.Has) {
+		hasFaults := len(known.Needs) > 0 && causes.Subset(known.Needs, f.Has) && f.Anomalies[0] != checker.CrashedNode
+		if known.Known != "" && (hasFaults || known.asCause().Explains(f.Anomalies[0], f.LastWords, f.Has)) {
 			return known
 		}
 	}

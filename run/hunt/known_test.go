@@ -57,6 +57,29 @@ func TestKnown(t *testing.T) {
 	}
 }
 
+// A finding that has not shrunk is surely new only if it lacks a fault of each known one, or is
+// another crash.
+func TestKnown_OtherAnomaly(t *testing.T) {
+	for _, c := range []struct {
+		anomaly, fault string
+		stage, want    int
+	}{
+		{"stale-read", "pause", shrinkingFaults, 2},
+		{"stale-read", "partition", shrinkingFaults, 1},
+		{"crashed-node", "pause", shrinkingFaults, 1},
+		{"stale-read", "pause", controlling, 1},
+	} {
+		lost := []string{"lost-write"}
+		s := &State{Findings: []*Finding{
+			{Known: "old", Anomalies: lost, Shows: lost, Needs: []string{"pause"}, Stage: controlling, Examined: true},
+			{Anomalies: []string{c.anomaly}, Has: []string{c.fault}, Stage: c.stage, Runs: []int{2}},
+		}}
+		if got := s.ExitStatus(); got != c.want {
+			t.Errorf("%+v: the exit status is %d", c, got)
+		}
+	}
+}
+
 // A known finding runs with today's system, and with its own faults and choices.
 func TestKnown_Scenario(t *testing.T) {
 	folder := t.TempDir()
