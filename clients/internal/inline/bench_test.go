@@ -49,8 +49,10 @@ fail: 421`, web))
 		b.Fatal(err)
 	}
 	compare(b, "grpc", stub{conn}, dial(b, `
-read: {grpc: TestService/UnaryCall, body: '{"payload": {"body": "{{base64 .Key}}"}}', value: .payload.body | base64, absent: 5}
-write: {grpc: TestService/UnaryCall, body: '{"payload": {"body": "{{base64 .Key}}"}, "responseSize": {{.Value}}}', ok: OK}`,
+read: {grpc: TestService/UnaryCall, body: '{"payload": {"body": "{{base64 .Key}}"}}',
+  value: .payload.body | base64, absent: 5}
+write: {grpc: TestService/UnaryCall, body: '{"payload": {"body": "{{base64 .Key}}"}, "responseSize": {{.Value}}}',
+  ok: OK}`,
 		l.Addr().String()))
 }
 

@@ -367,8 +367,9 @@ func TestClient_Follow(t *testing.T) {
 func TestDriver_Mistakes(t *testing.T) {
 	for text, want := range map[string]string{
 		`read: {absent: 404}`: "needs one of http, resp, grpc, json and send",
-		`read: {http: "GET http://db/{{.Key}}", absent: 404}`:                   "is not a method and a path",
-		`read: {http: "/{{.Key}}"}`:                                             "read does not say which answer means that there is no",
+		`read: {http: "GET http://db/{{.Key}}", absent: 404}`: "is not a method and a path",
+		`read: {http: "/{{.Key}}"}`: "" +
+			"read does not say which answer means that there is no",
 		`read: {http: "/{{.key}}", absent: 404}`:                                "there is no .key",
 		`read: {http: "/x", absent: 404}`:                                       "does not send .Key",
 		`read: {http: "/{{.Key}}/{{.Value}}", absent: 404}`:                     "no way to say that there is no value",
@@ -388,10 +389,12 @@ func TestDriver_Mistakes(t *testing.T) {
 		`{read: {send: "{{.Key}}", absent: NONE}, hello: [PING]}`:               "hello is for requests with resp",
 		`{read: {resp: "GET {{.Key}}"}, tls: {ca: /none/ca.pem}}`:               "no such file",
 		`read: []`: "1 to 20 requests",
-		`read: {resp: "GET {{.Key}}", keep: {v: .}}`:                                                   "this is the last",
-		`read: [{resp: "GET {{.Key}}", keep: {v: .}}, {resp: "GET {{.Kept.w}}"}]`:                      "no earlier request keeps w",
+		`read: {resp: "GET {{.Key}}", keep: {v: .}}`: "this is the last",
+		`read: [{resp: "GET {{.Key}}", keep: {v: .}}, {resp: "GET {{.Kept.w}}"}]`: "" +
+			"no earlier request keeps w",
 		`cas: [{resp: "GET {{.Key}}", keep: {v: .}}, {resp: "SET {{.Value}}", ok: OK, mismatch: nil}]`: "does not send .From",
-		`add: [{resp: "GET {{.Key}}", value: .}, {resp: SET, ok: OK}]`:                                 "does not use the value",
+		`add: [{resp: "GET {{.Key}}", value: .}, {resp: SET, ok: OK}]`: "" +
+			"does not use the value",
 	} {
 		if _, err := describe(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)

@@ -12,9 +12,10 @@ import (
 
 func TestJSON_Answers(t *testing.T) {
 	const (
-		rpc    = `read: {json: '{"id": 1, "method": "get", "params": [{{.Key}}]}', value: .result, absent: .result == null}`
-		plain  = `read: {json: '["get", {{.Key}}]', absent: null}`
-		put    = `write: {json: '{"id": 1, "method": "put", "params": [{{.Key}}, {{.Value}}]}', ok: .error == null, fail: /no/}`
+		rpc   = `read: {json: '{"id": 1, "method": "get", "params": [{{.Key}}]}', value: .result, absent: .result == null}`
+		plain = `read: {json: '["get", {{.Key}}]', absent: null}`
+		put   = `write: {json: '{"id": 1, "method": "put", "params": [{{.Key}}, {{.Value}}]}', ` +
+			`ok: .error == null, fail: /no/}`
 		closed = "the node closed the connection"
 	)
 	for _, c := range []struct {
@@ -55,8 +56,10 @@ func TestJSON_Answers(t *testing.T) {
 func TestJSON_CallsOfServer(t *testing.T) {
 	address := serveLines(t, func(line string, conn net.Conn) bool {
 		next, known := map[string]string{
-			`{"id":1,"method":"get","params":["x"]}`:                                        `{"id":"e","method":"echo","params":[5]}`,
-			`{"error":null,"id":"e","result":[5]}`:                                          `{"jsonrpc":"2.0","id":1,"method":"other"}`,
+			`{"id":1,"method":"get","params":["x"]}`: "" +
+				`{"id":"e","method":"echo","params":[5]}`,
+			`{"error":null,"id":"e","result":[5]}`: "" +
+				`{"jsonrpc":"2.0","id":1,"method":"other"}`,
 			`{"error":{"code":-32601,"message":"method not found"},"id":1,"jsonrpc":"2.0"}`: `{"id":1,"result":3}`,
 		}[line]
 		fmt.Fprint(conn, next)
