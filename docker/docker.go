@@ -158,6 +158,6 @@ func (r *Runtime) CanRun(ctx context.Context) error {
 	if architecture := r.architecture(ctx); !native(architecture) {
 		return canMake(architecture)
 	}
-	_, err := executable(ctx, r.options.AgentBinary)
+	_, err := programFiles(ctx, r.options.AgentBinary)
 	return err
 }

@@ -285,7 +285,7 @@ func (r *Runtime) nodeImage(
 	if err != nil {
 		return "", err
 	}
-	files, err := executable(ctx, binary)
+	files, err := programFiles(ctx, binary)
 	if err != nil {
 		return "", err
 	}
@@ -302,7 +302,7 @@ func (r *Runtime) holderImage(ctx context.Context, log func(string, ...any)) (st
 	if err != nil {
 		return "", err
 	}
-	agent, err := executable(ctx, binary)
+	agent, err := programFiles(ctx, binary)
 	if err != nil {
 		return "", err
 	}

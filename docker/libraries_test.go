@@ -10,12 +10,13 @@ import (
 	"strings"
 	"testing"
 
+	"schism/internal/executable"
 	"schism/internal/testenv"
 )
 
 func TestExecutable(t *testing.T) {
 	dynamic := testenv.NeedProgram(t, "tools", "ls")
-	loader, err := interpreter(dynamic)
+	loader, err := executable.Loader(dynamic)
 	if err == nil && loader == "" {
 		err = fmt.Errorf("%s has no shared libraries here", dynamic)
 	}
@@ -25,7 +26,7 @@ func TestExecutable(t *testing.T) {
 		static:  {binaryPath},
 		dynamic: {binaryPath, loader, "libc."},
 	} {
-		files, err := executable(t.Context(), program)
+		files, err := programFiles(t.Context(), program)
 		if err != nil {
 			t.Errorf("%s: %v", program, err)
 		}

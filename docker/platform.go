@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"schism/internal/executable"
 	"schism/internal/pending"
 )
 
@@ -73,7 +74,7 @@ func CheckStatic(program string) error {
 }
 
 func isStatic(program string) bool {
-	loader, err := interpreter(program)
+	loader, err := executable.Loader(program)
 	return err == nil && loader == ""
 }
 

@@ -1,13 +1,11 @@
 package docker
 
 import (
-	"bufio"
 	"context"
 	"fmt"
-	"os"
-	"os/exec"
 	"path"
-	"strings"
+
+	"schism/internal/executable"
 )
 
 // toolPath is where the image of a binary has a tool. The folder is on the PATH.
@@ -28,7 +26,7 @@ func toolFiles(ctx context.Context, tools []string) (all []file, err error) {
 // withNeeds returns a program with its shared libraries, or a script with its interpreter.
 func withNeeds(ctx context.Context, program, inside string) ([]file, error) {
 	files := []file{{path: inside, from: program}}
-	interpreters, err := shebang(program)
+	interpreters, err := executable.Shebang(program)
 	if err != nil {
 		return nil, err
 	}
@@ -44,24 +42,4 @@ func withNeeds(ctx context.Context, program, inside string) ([]file, error) {
 		files = append(append(files, libraries...), file{path: interpreter, from: interpreter})
 	}
 	return files, nil
-}
-
-// shebang returns the programs that the first line of a script names: one, or env and another.
-func shebang(program string) ([]string, error) {
-	in, err := os.Open(program)
-	if err != nil {
-		return nil, err
-	}
-	defer in.Close()
-	first, _ := bufio.NewReader(in).ReadSlice('\n') // a binary may have no line
-	line, script := strings.CutPrefix(string(first), "#!")
-	switch words := strings.Fields(line); {
-	case !script || len(words) == 0:
-		return nil, nil
-	case len(words) > 1 && path.Base(words[0]) == "env":
-		found, err := exec.LookPath(words[len(words)-1])
-		return []string{words[0], found}, err
-	default:
-		return words[:1], nil
-	}
 }

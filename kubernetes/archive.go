@@ -8,9 +8,10 @@ import (
 	"os"
 	"os/signal"
 	"path"
-	"path/filepath"
 	"slices"
 	"syscall"
+
+	"schism/internal/untar"
 )
 
 // Pack writes the directory of the run as a tar archive.
@@ -40,34 +41,4 @@ func (s sifted) ReadDir(name string) ([]fs.DirEntry, error) {
 }
 
 // Unpack writes the files of a tar archive into a directory.
-func Unpack(packed io.Reader, dir string) error {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	files := tar.NewReader(packed)
-	for {
-		header, err := files.Next()
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if header.Typeflag != tar.TypeReg {
-			continue
-		}
-		if err := root.MkdirAll(filepath.Dir(header.Name), 0o755); err != nil {
-			return err
-		}
-		file, err := root.Create(header.Name)
-		if err != nil {
-			return err
-		}
-		_, err = io.Copy(file, files)
-		if err := errors.Join(err, file.Close()); err != nil {
-			return err
-		}
-	}
-}
+func Unpack(packed io.Reader, dir string) error { return untar.Into(dir, packed) }

@@ -1,18 +1,18 @@
 package hunt
 
 import (
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
+	"schism/internal/executable"
 	"schism/run/hunt/internal/draw"
 	"schism/scenario"
 )
@@ -118,14 +118,8 @@ func (l *experience) compare() (said string) {
 func digests(space *draw.Space) map[string]string {
 	all := make(map[string]string)
 	add := func(name, path string) {
-		file, err := os.Open(path)
-		if err != nil {
-			return // a run reports it
-		}
-		defer file.Close()
-		sum := sha256.New()
-		if _, err := io.Copy(sum, file); err == nil {
-			all[name] = fmt.Sprintf("%.8x", sum.Sum(nil))
+		if digest, err := executable.Digest(path); err == nil { // else a run reports it
+			all[name] = strings.TrimPrefix(digest, "sha256:")[:16]
 		}
 	}
 	own, _ := os.Executable() // "" cannot be opened

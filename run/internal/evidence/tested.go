@@ -3,19 +3,17 @@ package evidence
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"debug/buildinfo"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/executable"
 	"schism/internal/lazy"
 )
 
@@ -42,43 +40,15 @@ func Runs(
 		image, _ := images.Image(ctx, node)
 		t.Name, t.Digest, t.Version = image.Name, image.Digest, image.Version
 	} else if p.Binary != "" {
-		b := readBinary(p.Binary)
-		t.Name, t.Digest, t.Version = filepath.Base(p.Binary), b.digest, b.version
+		t.Name = filepath.Base(p.Binary)
+		t.Digest, _ = executable.Digest(p.Binary)
+		if built, err := buildinfo.ReadFile(p.Binary); err == nil && built.Main.Version != "(devel)" {
+			t.Version = built.Main.Version // Go derives it from the commit
+		}
 	}
 	t.Version = cmp.Or(p.Version, loggedVersion(dir.NodeLog(node), offset), t.Version)
 	t.System, t.Name, t.Version = strictyaml.Mask(p.System), strictyaml.Mask(t.Name), strictyaml.Mask(t.Version)
 	return t
-}
-
-type binary struct{ digest, version string }
-
-// binaries has what readBinary returned, by path, size and time. A hunt has hundreds of runs.
-var binaries sync.Map
-
-func readBinary(path string) (b binary) {
-	file, err := os.Open(path)
-	if err != nil {
-		return b
-	}
-	defer file.Close()
-	info, err := file.Stat()
-	if err != nil {
-		return b
-	}
-	key := fmt.Sprint(path, info.Size(), info.ModTime())
-	if known, ok := binaries.Load(key); ok {
-		return known.(binary)
-	}
-	sum := sha256.New()
-	if _, err := io.Copy(sum, file); err != nil {
-		return b
-	}
-	b.digest = fmt.Sprintf("sha256:%x", sum.Sum(nil))
-	if built, err := buildinfo.Read(file); err == nil && built.Main.Version != "(devel)" {
-		b.version = built.Main.Version // Go derives it from the commit
-	}
-	binaries.Store(key, b)
-	return b
 }
 
 // A program reports its version as "etcd-version":"3.5.21", or as "starting PostgreSQL 15.4".
