@@ -2,17 +2,24 @@ package hunt
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"gopkg.in/yaml.v3"
+
+	"schism/run/hunt/internal/causes"
+	"schism/scenario"
 )
 
 func TestKnown(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "known")
+	var kills atomic.Int32
 	for _, night := range []struct {
 		name   string
 		play   player
@@ -22,6 +29,9 @@ func TestKnown(t *testing.T) {
 	}{
 		{"the first bug", losing("kill"), 1, "", "[kill]"},
 		{"it is known", losing("kill"), 0, "still fails", ""},
+		{"so are the reads that it causes", buggy(func(_ *scenario.Scenario, kind, _ string) string {
+			return map[string]string{"kill": []string{"lost-write", "stale-read"}[min(1, kills.Add(1)/4)]}[kind]
+		}), 0, "still fails", ""},
 		{"it hides no other", losing("kill", "partition"), 1, "still fails", "[partition]"},
 		{"both are fixed", losing(), 0, "seems fixed: 3 of 3 runs were valid", ""},
 		{"they stay so", losing(), 0, "is still fixed", ""},
@@ -53,6 +63,25 @@ func TestKnown(t *testing.T) {
 		}
 		if _, err := state.SaveKnown(dir, folder); err != nil {
 			t.Fatal(err)
+		}
+	}
+}
+
+// In its second half, a hunt leaves out the faults of a known finding that still fails.
+func TestKnown_Avoided(t *testing.T) {
+	h := &hunt{Space: surveyed(t, store), state: &State{For: time.Hour,
+		Findings: []*Finding{{Known: "old", Needs: causes.Effects("pause")}}}}
+	random := rand.New(rand.NewPCG(1, 1))
+	for spent, want := range map[time.Duration][2]int{20 * time.Minute: {170, 230}, 40 * time.Minute: {300, 300}} {
+		h.state.Spent = spent
+		avoided := 0
+		for range 300 {
+			if slices.Contains(h.avoided(random), "pause") {
+				avoided++
+			}
+		}
+		if avoided < want[0] || avoided > want[1] {
+			t.Errorf("after %v, %d of 300 runs avoid its fault", spent, avoided)
 		}
 	}
 }

@@ -150,6 +150,9 @@ func (l *experience) seldomUsed() []string {
 
 // avoided returns kinds of faults without which known findings do not show. The more runs a finding
 // takes, the more often it is avoided. But a third of the runs keep its faults for other causes.
+//
+// A finding of an earlier hunt gets that third only in the first half. A later run with its faults
+// and another anomaly would have no time to shrink, so the hunt could not say whether it is new.
 func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 	runs := 0
 	for _, n := range h.state.Verdicts {
@@ -161,6 +164,8 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 		often := 2.0 / 3
 		if f.Known == "" {
 			often = min(often, 4*float64(len(f.Runs))/float64(runs))
+		} else if !h.state.lasts(h.state.For / 2) {
+			often = 1
 		}
 		if len(needs) == 0 || random.Float64() >= often {
 			continue

@@ -43,8 +43,8 @@ type Sighting struct {
 	Recipe    string            `json:"recipe,omitempty"`     // of the whole run
 	// Before has the traits up to an anomaly, if other faults struck after it.
 	Before map[string][]string `json:"before,omitempty"`
-	// Fixed runs have given a finding its scenario, and stay with it while they have its faults. The
-	// others move whenever the hunt learns what the findings need.
+	// Fixed runs have given a finding its scenario, and stay with it while they have its faults.
+	// The others move whenever the hunt learns what the findings need.
 	Fixed bool `json:"fixed,omitempty"`
 }
 
@@ -238,6 +238,21 @@ func (fs Findings) Odds(i int) int {
 		}
 	}
 	return odds
+}
+
+// Consequences returns the anomalies that follow from those of a cause with these needs. Clients
+// that meet lost data read old values, miss records, and see another order than before. And a
+// follower whose disk has dropped what it acknowledged may never get that again. The reverse does
+// not hold: stale reads explain no loss.
+func Consequences(anomalies, needs []string) (all []string) {
+	if !slices.Contains(anomalies, checker.LostWrite) {
+		return nil
+	}
+	if len(beyond("kill", needs)) > 0 {
+		all = []string{checker.StuckFollower}
+	}
+	return append(all, checker.StaleRead, checker.SkippedRecord, checker.Reordered, checker.OutOfOrder,
+		checker.Fractured, checker.NonLinearizable, checker.LostUpdate)
 }
 
 // symptom returns one name for anomalies that differ only in the workload that shows them. A read

@@ -1,6 +1,7 @@
 package causes
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -66,6 +67,23 @@ func TestCause_HarsherFault(t *testing.T) {
 		}
 		if got := fs.Cause(own[0], &Sighting{Anomalies: own, Has: effects(c.run)}) == 0; got != c.want {
 			t.Errorf("not as expected: %+v", c)
+		}
+	}
+}
+
+func TestConsequences(t *testing.T) {
+	for _, c := range []struct {
+		known, fault, other string
+		follows             bool
+	}{
+		{"lost-write", "partition", "stale-read", true},
+		{"lost-write", "power-loss", "stuck-follower", true},
+		{"lost-write", "kill", "stuck-follower", false},
+		{"lost-write", "power-loss", "crashed-node", false},
+		{"stale-read", "power-loss", "lost-write", false},
+	} {
+		if slices.Contains(Consequences([]string{c.known}, Effects(c.fault)), c.other) != c.follows {
+			t.Errorf("%+v does not hold", c)
 		}
 	}
 }
