@@ -111,6 +111,16 @@ func (r *Result) Found() []string {
 	return slices.Compact(names)
 }
 
+// Focus returns the index of the first operation that broke a promise, or -1.
+func (r *Result) Focus() int64 {
+	for _, a := range r.Anomalies {
+		if a.Focus >= 0 {
+			return a.Focus
+		}
+	}
+	return -1
+}
+
 // Stacks returns the stacks of the checks that panicked, for the log. It is empty if none did.
 func (r *Result) Stacks() (text string) {
 	for _, c := range r.Checks {

@@ -9,6 +9,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"schism/internal/landmark"
 )
 
 // Format is the version of the history file that this package writes.
@@ -74,7 +76,8 @@ func (r *Recorder) Record(e Event) (Event, error) {
 		return e, r.err
 	}
 	e.Index = r.next
-	e.Time = int64(time.Since(r.start))
+	e.Time = int64(r.Now())
+	landmark.Pass(e.At())
 	if err := r.writeLine(r.spool, e); err != nil {
 		r.err = err
 		return e, err

@@ -25,6 +25,18 @@ func (d RunDir) Clients() string  { return filepath.Join(string(d), "clients") }
 
 func (d RunDir) NodeLog(node string) string { return logline.File(string(d), node) }
 
+// RecordingFolder has what `schism replay` needs, if the run was recorded.
+const RecordingFolder = "recording"
+
+// Recording is the path of RecordingFolder.
+func (d RunDir) Recording() string { return filepath.Join(string(d), RecordingFolder) }
+
+// Recorded reports whether the run has a recording.
+func (d RunDir) Recorded() bool {
+	_, err := os.Stat(d.Recording())
+	return err == nil
+}
+
 // DataFolder has the nodes' data after an anomaly.
 const DataFolder = "data"
 

@@ -24,7 +24,7 @@ func (r *run) runAway(ctx context.Context, there cluster.Remote) (*Outcome, erro
 	if r.o.Keep {
 		return nil, fmt.Errorf("the %s runtime keeps no clusters: leave out --keep", there.Name())
 	}
-	if _, program := r.s.Client.Options.(*exec.Driver); program {
+	if _, program := r.s.Client.Options.(*exec.Driver); program && r.o.Remote == nil {
 		return nil, errors.New("a client program stays on this machine, and cannot reach the pods: use a driver")
 	}
 	if err := r.s.LackingOn(there); err != nil {

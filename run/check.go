@@ -221,8 +221,10 @@ func writeReport(dir history.RunDir, s *scenario.Scenario, h *history.History, r
 		return err
 	}
 	about.YAML = string(text) // its paths may be relative
-	in := report.Input{History: h, Result: r, Scenario: about, Dir: string(dir)}
-	// A directory can come from anywhere, so no link may lead out of it. And logs can have passwords.
+	in := report.Input{History: h, Result: r, Scenario: about, Dir: string(dir), Recorded: dir.Recorded(),
+		Recordable: s.NeedsContainers() == nil}
+	// A directory can come from anywhere, so no link may lead out of it. And logs can have
+	// passwords.
 	if root, err := os.OpenRoot(string(dir)); err == nil {
 		defer root.Close()
 		if strictyaml.CanMask(about.YAML) {

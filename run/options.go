@@ -29,40 +29,43 @@ type Options struct {
 	Runtime string // replaces the runtime of the scenario, unless it is empty
 	Context string // names the Kubernetes cluster of the run, unless it is empty: a context of kubectl
 	Seed    uint64 // replaces the seed of the scenario, unless it is 0
+	// Remote executes the whole run elsewhere, in place of the scenario's runtime, unless it is
+	// nil.
+	Remote cluster.Remote
 	// Yes allows faults and writes in a namespace of Kubernetes that schism did not create.
 	Yes bool
 	// Store is the directory in which the run creates its own directory. If Out is set, it is the
 	// run's directory itself.
 	Store, Out string
-	// Binary is the path of the program schism, which runs the nodes. If it is empty, this program is
-	// used. Other programs use the tool schism/cmd/schism of their module.
+	// Binary is the path of the program schism, which runs the nodes. If it is empty, this program
+	// is used. Other programs use the tool schism/cmd/schism of their module.
 	Binary string
 	// Progress receives lines for the user during the run; nil discards them. It may be a Viewer.
 	Progress io.Writer
 	// Keep leaves the cluster running after the run.
 	Keep bool
-	// MaxData limits the copy of the nodes' data that a run keeps after an anomaly, in bytes. 0 means
-	// 500 MB, and a negative value no copy.
+	// MaxData limits the copy of the nodes' data that a run keeps after an anomaly, in bytes. 0
+	// means 500 MB, and a negative value no copy.
 	MaxData int64
 	// StopOnAnomaly ends the run at the first certain anomaly: the clients and faults stop, and the
 	// run finishes as usual.
 	StopOnAnomaly bool
 
-	// The remaining options serve the hunt, which makes hundreds of short runs. No flag sets them, and
-	// their zero values change nothing. They are public, so they must stay where they are. Do not
-	// extend this list: further hooks belong into Hunt.
+	// The remaining options serve the hunt, which makes hundreds of short runs. No flag sets them,
+	// and their zero values change nothing. They are public, so they must stay where they are. Do
+	// not extend this list: further hooks belong into Hunt.
 
 	Hunt hooks.Hunt
 
-	// StopAt is like StopOnAnomaly, but only for the anomaly with this name. Runs in Kubernetes ignore
-	// it.
+	// StopAt is like StopOnAnomaly, but only for the anomaly with this name. Runs in Kubernetes
+	// ignore it.
 	StopAt string
-	// GiveUp interrupts the last reads after this time, and likewise the wait for a system that does
-	// not serve. Such a run is not valid, but does not prove that the system is stuck. Runs in
+	// GiveUp interrupts the last reads after this time, and likewise the wait for a system that
+	// does not serve. Such a run is not valid, but does not prove that the system is stuck. Runs in
 	// Kubernetes ignore it.
 	GiveUp time.Duration
-	// Finishing is called when the clients have stopped, or get nothing served. Another run can then
-	// start while this one only waits. The run calls done when the wait is over.
+	// Finishing is called when the clients have stopped, or get nothing served. Another run can
+	// then start while this one only waits. The run calls done when the wait is over.
 	Finishing func() (done func())
 
 	// With these four, several runs use one cluster in turn.

@@ -62,7 +62,11 @@ func Run(ctx context.Context, s *scenario.Scenario, o Options) (*Outcome, error)
 	if err != nil {
 		return nil, err
 	}
-	return &Outcome{Dir: r.dir, Result: judged.result, Unwritten: judged.write(ctx), Kept: r.kept()}, nil
+	outcome := &Outcome{Dir: r.dir, Result: judged.result, Kept: r.kept()}
+	if !o.Hunt.Unreported {
+		outcome.Unwritten = judged.write(ctx)
+	}
+	return outcome, nil
 }
 
 // runFailed precedes the error that ended a run, in its log and its history.
@@ -104,11 +108,13 @@ func (r *run) open(ctx context.Context) (err error) {
 		}
 	}
 	var why string
-	choosing, stop := showWaits(ctx, r.s.Name, "the runtime to answer", r.o.Progress)
-	r.runtime, why, err = chooseRuntime(choosing, r.s.Cluster.Runtime, r.o.Binary)
-	stop()
-	if err != nil {
-		return err
+	if r.runtime = r.o.Remote; r.o.Remote == nil {
+		choosing, stop := showWaits(ctx, r.s.Name, "the runtime to answer", r.o.Progress)
+		r.runtime, why, err = chooseRuntime(choosing, r.s.Cluster.Runtime, r.o.Binary)
+		stop()
+		if err != nil {
+			return err
+		}
 	}
 	r.runtime = r.s.Fit(r.runtime)
 	if err := enoughFiles(r.runtime, len(r.s.Nodes()), r.s.Connections()); err != nil {

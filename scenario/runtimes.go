@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"schism/clients/exec"
 	"schism/cluster"
 	"schism/cluster/process"
 	"schism/docker"
@@ -90,6 +91,17 @@ func (s *Scenario) LackingOn(r cluster.Runtime) error {
 		}
 		return r.Lacks(fault)
 	})
+}
+
+// NeedsContainers returns why the nodes or the clients cannot be child processes; nil if they can.
+func (s *Scenario) NeedsContainers() error {
+	if program, ok := s.Client.Options.(*exec.Driver); ok && program.Image != "" {
+		return errors.New("the client program runs in a container")
+	}
+	if _, external := s.Cluster.external(); external || s.Cluster.Options.Program("schism").InContainer() {
+		return errors.New("the nodes run in containers")
+	}
+	return nil
 }
 
 // OwnClocks reports whether the nodes can change their wall clocks themselves.

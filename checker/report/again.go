@@ -16,12 +16,32 @@ import (
 // command is a shell command with a description.
 type command struct{ About, Line string }
 
-func again(in Input) []command {
-	return []command{
-		{"Repeat the run. The seed fixes the operations and the faults, not the timing inside the system, so it may take " +
-			"more than one try.", "schism run " + checker.ShowPath(plain(path.Join(in.Dir, "scenario.yaml")))},
-		{"Check this history again, without a cluster.", "schism check " + checker.ShowPath(plain(cmp.Or(in.Dir, ".")))},
+func again(in Input) (all []command) {
+	dir := checker.ShowPath(plain(cmp.Or(in.Dir, ".")))
+	if in.Recorded {
+		all = append(all, command{"Replay this run exactly.", "schism replay " + dir})
+		if node := focusNode(in); node != "" {
+			all = append(all, command{"Stop it before the operation that broke the promise, and attach gdb to its node. " +
+				"Without --gdb, you get the nodes' data of that moment.",
+				"schism replay " + dir + " --at proof --gdb " + checker.ShowPath(plain(node))})
+		}
 	}
+	all = append(all, command{"Repeat the run. The seed fixes the operations and the faults, not the timing inside the " +
+		"system, so it may take more than one try.",
+		"schism run " + checker.ShowPath(plain(path.Join(in.Dir, "scenario.yaml")))})
+	if in.Recordable && !in.Recorded && len(in.Result.Anomalies) > 0 {
+		all = append(all, command{"Record a run with this anomaly. A recording replays exactly, also under a debugger.",
+			"schism record " + dir})
+	}
+	return append(all, command{"Check this history again, without a cluster.", "schism check " + dir})
+}
+
+// focusNode returns the node of the first operation that broke a promise, or "".
+func focusNode(in Input) string {
+	if o := in.History.Operation(in.Result.Focus()); o != nil {
+		return o.Node
+	}
+	return ""
 }
 
 // file is a file to open. Inside means that the page contains it.

@@ -65,6 +65,7 @@ type HuntFinding struct {
 	Text    string   // its YAML; empty if the anomaly did not come back
 	Control string   // the YAML of a scenario that is valid; may be empty
 	Change  string   // what the control does differently
+	Next    []string // commands, for the folder of the hunt
 	Reports []HuntReport
 	Drawing *Drawing // of a run that found it; may be nil
 }

@@ -21,10 +21,14 @@ type Input struct {
 	History  *history.History
 	Result   *checker.Result
 	Scenario Scenario
-	// Dir is the path of the run directory, as the reader would type it where `schism` was called. It
-	// only appears in the commands that repeat the run.
+	// Dir is the path of the run directory, as the reader would type it where `schism` was called.
+	// It only appears in the commands that repeat the run.
 	Dir string
-	// Picture names the file beside the report with Porcupine's picture of the proof. It may be empty.
+	// Recorded means that the run has a recording, and Recordable that `schism record` takes its
+	// scenario.
+	Recorded, Recordable bool
+	// Picture names the file beside the report with Porcupine's picture of the proof. It may be
+	// empty.
 	Picture string
 	// Logs is the run directory, from which the report takes the nodes' logs. nil: it shows none.
 	Logs fs.FS

@@ -126,7 +126,7 @@ func (d *Disk) prepare() error {
 func (d *Disk) Data() string { return filepath.Join(d.point, "data") }
 
 // Files returns the folder that has the same files as Data, for reading them without the mount.
-func (d *Disk) Files() string { return filepath.Join(d.live, "data") }
+func (d *Disk) Files() string { return FilesOf(filepath.Dir(d.live)) }
 
 // Save makes everything that is there now survive a power loss.
 func (d *Disk) Save() error {
@@ -144,8 +144,8 @@ func (d *Disk) mount() (err error) {
 	d.changes, d.dirty = nil, map[uint64]*edits{}
 	unchanged := time.Hour // only this process changes the files
 	if asRoot {
-		// The kernel ends the mount when the last process with its connection is gone. A node that had
-		// it, too, would wait for answers to its own requests for ever.
+		// The kernel ends the mount when the last process with its connection is gone. A node that
+		// had it, too, would wait for answers to its own requests for ever.
 		syscall.ForkLock.RLock()
 		defer syscall.ForkLock.RUnlock()
 		defer keepFromChildren("/dev/fuse")
@@ -200,9 +200,10 @@ func (d *Disk) Close() error {
 	if !asRoot {
 		return d.server.Unmount()
 	}
-	// A container that was started meanwhile, and everything else that has its own view of the mounts,
-	// has copies of them. The server of the disk would wait until the last one is gone, so the kernel
-	// must end the connection. It does so even if a program uses the disk, which is asked first.
+	// A container that was started meanwhile, and everything else that has its own view of the
+	// mounts, has copies of them. The server of the disk would wait until the last one is gone, so
+	// the kernel must end the connection. It does so even if a program uses the disk, which is
+	// asked first.
 	const tries = 30 // two seconds, for a busy machine
 	err := unix.Unmount(d.point, unix.MNT_EXPIRE)
 	for try := 1; errors.Is(err, unix.EBUSY) && try < tries; try++ { // programs that just ended may still count

@@ -11,13 +11,16 @@ import (
 	"schism/cluster/disk"
 )
 
+// diskSuffix ends the name of the folder that holds the files of a disk that can fail.
+const diskSuffix = ".disk"
+
 // makeData creates the node's data directory, and returns its path.
 func (n *node) makeData() (path string, err error) {
 	path = filepath.Join(n.cluster.home.path, n.name)
 	if err := os.Mkdir(path, 0o755); err != nil || !n.cluster.spec.FaultyDisks {
 		return path, err
 	}
-	folder := path + ".disk"
+	folder := path + diskSuffix
 	if err := os.Mkdir(folder, 0o755); err != nil {
 		return "", err
 	}

@@ -7,7 +7,10 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
+
+	"schism/cluster/disk"
 )
 
 // WalkData implements cluster.DataWalker.
@@ -43,4 +46,20 @@ func (c *running) WalkData(ctx context.Context, node string, each func(*tar.Head
 		defer file.Close()
 		return each(about, file)
 	})
+}
+
+// DataFolders returns the folders with the data of all nodes below r.Temp, by the nodes' names.
+// They can be read while the process that started the nodes is stopped.
+func (r Runtime) DataFolders() map[string]string {
+	folders := make(map[string]string)
+	found, _ := fs.Glob(os.DirFS(r.temp()), homePrefix+"*/*") // the pattern is valid
+	for _, name := range found {                              // a node comes before its disk
+		path := filepath.Join(r.temp(), name)
+		if node, isDisk := strings.CutSuffix(filepath.Base(name), diskSuffix); isDisk {
+			folders[node] = disk.FilesOf(path)
+		} else if !strings.Contains(node, ".") {
+			folders[node] = path
+		}
+	}
+	return folders
 }

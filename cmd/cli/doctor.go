@@ -1,12 +1,16 @@
 package cli
 
 import (
+	"context"
 	"fmt"
+	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"schism/checker"
+	"schism/cmd/internal/recording"
 	"schism/run"
 )
 
@@ -15,8 +19,8 @@ func doctorCommand() *cobra.Command {
 		Use:   "doctor",
 		Short: "Show what works on this machine, and how to fix what does not",
 		Long: `Check what runs need: a Docker engine, iptables, kernel modules and free ports. Show
-which systems can run, and check what schism's own tests need. The kernel is tested
-in a temporary container. Nothing on the machine is changed.
+which systems can run, and check what recordings and schism's own tests need. The
+kernel is tested in a temporary container. Nothing on the machine is changed.
 
 Exit status: 0 if at least one runtime works, else 3.`,
 		Args: cobra.NoArgs,
@@ -25,13 +29,27 @@ Exit status: 0 if at least one runtime works, else 3.`,
 			if err != nil {
 				return err
 			}
+			replay := examineReplay(cmd.Context())
+			d.Findings = append(d.Findings, replay...)
 			fmt.Fprint(cmd.OutOrStdout(), diagnosed(d))
+			if slices.ContainsFunc(replay, func(f run.Finding) bool { return f.Err != nil }) && runtime.GOOS == "linux" {
+				fmt.Fprintf(cmd.OutOrStdout(), "\nTo record and replay runs, on Debian:\n  %s\n", recording.Setup)
+			}
 			if len(d.Usable) == 0 {
 				return exitWith(checker.ExitHarness)
 			}
 			return nil
 		},
 	}
+}
+
+// examineReplay checks what recordings need. Their command is too long for a wrapped line.
+func examineReplay(ctx context.Context) []run.Finding {
+	qemu := run.Finding{Name: "QEMU", Without: "no run can be recorded or replayed; all else works"}
+	qemu.Seen, qemu.Err = recording.QEMU(ctx)
+	found, err := recording.FindKernel()
+	return []run.Finding{qemu, {Name: "kernel to record", Seen: found.Image, Err: err,
+		Without: "no run can be recorded; replays bring their own kernel"}}
 }
 
 func diagnosed(d *run.Diagnosis) string {

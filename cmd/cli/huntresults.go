@@ -82,8 +82,8 @@ func huntSummary(s *hunt.State, dir string) string {
 			b.WriteString(wrap(history.Plain(text), "  "))
 		}
 		folder, file := filepath.Join(dir, f.Name), filepath.Join(dir, f.Name+".yaml")
-		if _, err := os.Stat(folder); err == nil {
-			fmt.Fprintf(&b, "  schism pack %s\n", checker.ShowPath(folder))
+		for _, command := range s.NextSteps(folder, folder) {
+			fmt.Fprintf(&b, "  %s\n", command)
 		}
 		if text, err := os.ReadFile(file); err == nil {
 			fmt.Fprintf(&b, "  schism run %s\n", checker.ShowPath(file))

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -94,9 +95,13 @@ func interruptible() (context.Context, func()) {
 // For example, timeout(1) signals the process and then its group.
 const sameRequest = time.Second
 
+// debugging is set while a debugger has the terminal. Ctrl-C is meant for the debugger then.
+var debugging atomic.Bool
+
 // heed calls end at the first signal, and returns at the first signal of a second request.
 func heed(signals <-chan os.Signal, end func()) {
-	<-signals
+	for <-signals == os.Interrupt && debugging.Load() {
+	}
 	end()
 	for first := time.Now(); time.Since(first) < sameRequest; {
 		<-signals
@@ -141,8 +146,8 @@ Exit status of run, suite and check:
 		SilenceUsage:  true,
 	}
 	root.AddCommand(agentCommand(), checkCommand(), cleanCommand(), clientCommand(), doctorCommand(), explainCommand(),
-		fetchCommand(), findingsCommand(), historyCommand(), huntCommand(), initCommand(), listCommand(), mergeCommand(),
-		nodeCommand(), packCommand(), planCommand(), podCommand(), reportCommand(), runCommand(), schemaCommand(),
-		serveCommand(), suiteCommand(), versionCommand(), zooCommand())
+		fetchCommand(), findingsCommand(), guestCommand(), historyCommand(), huntCommand(), initCommand(), listCommand(),
+		mergeCommand(), nodeCommand(), packCommand(), planCommand(), podCommand(), recordCommand(), replayCommand(),
+		reportCommand(), runCommand(), schemaCommand(), serveCommand(), suiteCommand(), versionCommand(), zooCommand())
 	return root
 }

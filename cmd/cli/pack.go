@@ -23,7 +23,8 @@ func packCommand() *cobra.Command {
 		Long: `Make one archive of the run in DIR, for the maintainers of the tested system. It has the
 report, the history, the logs, and the scenario with the files that it needs: the
 binary, the client program, or the compose file and what that builds from. Unpacked
-in any folder, it runs.
+in any folder, it runs. If the run was recorded, the archive has the recording too, and
+"schism replay" takes it.
 
 Your paths and the values of the scenario's environment variables are masked in the
 logs and the report. Private files are left out, unless the scenario names them. The

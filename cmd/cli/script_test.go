@@ -16,6 +16,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"schism/cmd/internal/recording"
 	"schism/history"
 	"schism/internal/testenv"
 )
@@ -47,6 +48,10 @@ func TestScripts(t *testing.T) {
 			env.Setenv("PATH", dir+string(os.PathListSeparator)+env.Getenv("PATH"))
 			env.Setenv("ROOT", root)
 			env.Setenv("GOCACHE", strings.TrimSpace(string(cache)))
+			if kernel, err := recording.FindKernel(); err == nil {
+				env.Setenv("SCHISM_KERNEL", filepath.Dir(filepath.Dir(kernel.Image)))
+				env.Setenv("KERNEL", kernel.Image)
+			}
 			env.Values[testKey{}] = env.T()
 			env.Setenv("DOCKER_HOST", os.Getenv("DOCKER_HOST"))
 			env.Setenv("DOCKER_CONFIG", cmp.Or(os.Getenv("DOCKER_CONFIG"), os.ExpandEnv("$HOME/.docker"))) // plugins

@@ -32,10 +32,15 @@ func newStatusLine(w io.Writer) *statusLine {
 // eraseLine erases the line, so that the next text takes its place.
 const eraseLine = "\r\x1b[K"
 
+// print prints a message with the time since the start.
 func (l *statusLine) print(message string) {
+	l.printLine(fmt.Sprintf("%7v  %s", time.Since(l.began).Round(time.Second), message))
+}
+
+func (l *statusLine) printLine(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	text := fmt.Sprintf("%7v  %s\n", time.Since(l.began).Round(time.Second), history.Plain(message))
+	text := history.Plain(line) + "\n"
 	if l.screen != nil {
 		text = eraseLine + text + l.last
 	}
@@ -56,7 +61,9 @@ func (l *statusLine) show(status string) {
 }
 
 func (l *statusLine) close() {
-	if l.screen != nil {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.last = ""; l.screen != nil {
 		_, _ = io.WriteString(l.out, eraseLine)
 	}
 }

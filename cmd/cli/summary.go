@@ -22,9 +22,13 @@ var headlines = map[checker.Verdict]string{
 
 // summary describes the result of a run.
 func summary(r *checker.Result, dir history.RunDir) string {
-	return conclusion(r) + fmt.Sprintf("  report   %s\n  again    schism run %s\n",
-		history.PlainLine(filepath.Clean(dir.Report())),
-		checker.ShowPath(history.PlainLine(filepath.Clean(dir.Scenario()))))
+	shown := func(path string) string { return checker.ShowPath(history.PlainLine(filepath.Clean(path))) }
+	again := "run " + shown(dir.Scenario())
+	if dir.Recorded() {
+		again = "replay " + shown(string(dir))
+	}
+	return conclusion(r) + fmt.Sprintf("  report   %s\n  again    schism %s\n",
+		history.PlainLine(filepath.Clean(dir.Report())), again)
 }
 
 // conclusion describes the result of any history.

@@ -38,6 +38,16 @@ func variableName(found string) (name string, ok bool) {
 	return strings.TrimSuffix(name, "}"), ok
 }
 
+// Variables returns the names of the environment variables in a text, each once.
+func Variables(text string) (names []string) {
+	for _, found := range variable().FindAllString(text, -1) {
+		if name, ok := variableName(found); ok && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // Mask replaces the values that Expand has inserted by ${NAME}, also if they are escaped or
 // encoded. It is for messages, which may quote a command or the output of a program.
 func Mask(text string) string { return secrets.Mask(text) }

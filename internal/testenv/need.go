@@ -24,6 +24,7 @@ var needs = []string{
 	"kubernetes", // the test cluster of kubernetes/testcluster
 	"linux",
 	"porcupine", // its source, which has the etcd logs
+	"qemu",      // with gdb and a kernel, for recordings
 	"root",      // to mount, to change owners, and to have network namespaces
 	"tools",     // common programs, such as git, gcc, iptables and redis-server
 	"wall-clocks",

@@ -79,8 +79,8 @@ type player func(ctx context.Context, s *scenario.Scenario, dir string, on *reus
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
 func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error {
-	// The heap of a hunt is small, and its runs make much garbage. The collector counts this memory,
-	// which nothing touches, and so runs far less often.
+	// The heap of a hunt is small, and its runs make much garbage. The collector counts this
+	// memory, which nothing touches, and so runs far less often.
 	defer runtime.KeepAlive(make([]byte, 32<<20))
 	began := time.Now()
 	s, err := draw.Survey(state.base(on, o.Flat))
@@ -93,6 +93,9 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 		return err
 	}
 	state.Name, state.Binaries = s.Name, digests(s)
+	if plain, err := s.Parse(); err == nil { // Survey has read it
+		state.Recordable = plain.NeedsContainers() == nil
+	}
 	state.Spent += time.Since(began)
 	h := &hunt{Space: s, o: o, room: room()}
 	h.play = h.playWhole

@@ -49,8 +49,9 @@ func Merge(folders []string, out string) (*State, error) {
 	state := &State{Format: format, File: first.File, Text: first.Text, Variant: first.Variant, Set: first.Set,
 		Without: first.Without, With: first.With, Only: first.Only, Ignore: first.Ignore, Runtime: first.Runtime,
 		Context: first.Context, RecipeFiles: first.RecipeFiles, KnownDir: first.KnownDir, Name: first.Name,
-		Binaries: first.Binaries, Gaps: append(unread, gaps...), Verdicts: make(map[string]int),
-		Wasted: make(map[string]waste), Seed: first.Seed + 1000} // a resumed hunt must not repeat the runs of the shards
+		Binaries: first.Binaries, Recordable: first.Recordable, Gaps: append(unread, gaps...),
+		Verdicts: make(map[string]int), Wasted: make(map[string]waste),
+		Seed: first.Seed + 1000} // a resumed hunt must not repeat the runs of the shards
 	m := &merger{hunt: &hunt{Space: space, state: state, o: Options{Dir: out}},
 		homes: make(map[int]string), files: make(map[*Finding]home)}
 	for _, s := range all {

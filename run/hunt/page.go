@@ -42,6 +42,7 @@ func (h *hunt) writePage() error {
 		if dir := history.RunDir(h.path(f.Name)); f.Failed > 0 && exists(dir.Report()) {
 			row.Reports = append(row.Reports, report.HuntReport{Name: "the smallest scenario", Page: f.Name + "/report.html"})
 		}
+		row.Next = h.state.NextSteps(h.path(f.Name), f.Name)
 		row.Reports = slices.Concat(row.Reports, h.reports("run", f.Runs), h.reports("earlier run", f.Earlier))
 		page.Findings = append(page.Findings, row)
 	}
@@ -50,6 +51,17 @@ func (h *hunt) writePage() error {
 		return err
 	}
 	return replace(h.path("index.html"), html)
+}
+
+// NextSteps returns the commands that take the folder of a finding, with shown as its path.
+func (s *State) NextSteps(folder, shown string) (commands []string) {
+	if !exists(folder) {
+		return nil
+	}
+	if s.Recordable {
+		commands = append(commands, "schism record "+checker.ShowPath(shown))
+	}
+	return append(commands, "schism pack "+checker.ShowPath(shown))
 }
 
 // drawing is that of one run, which the time of its result identifies.

@@ -37,6 +37,8 @@ type State struct {
 	Name string `json:"name,omitempty"` // of the scenario
 	// Binaries has the digests of schism and of the system's programs, by their names.
 	Binaries map[string]string `json:"binaries,omitempty"`
+	// Recordable is true if `schism record` takes its findings.
+	Recordable bool `json:"recordable,omitempty"`
 	// Gaps say what a merged hunt lacks.
 	Gaps []string `json:"gaps,omitempty"`
 
@@ -57,8 +59,8 @@ type State struct {
 	Wasted map[string]waste `json:"wasted,omitempty"`
 	// Cut is the last run that the end of the hunt has cut short; 0: there is none.
 	Cut int `json:"cut,omitempty"`
-	// Seen has what each run found, by its number. Learned has what the runs showed about the system.
-	// Both are for the hunt alone.
+	// Seen has what each run found, by its number. Learned has what the runs showed about the
+	// system. Both are for the hunt alone.
 	Seen    map[int]*sighting `json:"seen,omitempty"`
 	Learned experience        `json:"learned,omitzero"`
 }
@@ -66,7 +68,8 @@ type State struct {
 // Finding is one cause of anomalies.
 type Finding struct {
 	Name string `json:"name"` // "lost-write-1"
-	// Anomalies are all that it has caused. The first one names it, and its scenario must show that.
+	// Anomalies are all that it has caused. The first one names it, and its scenario must show
+	// that.
 	Anomalies []string          `json:"anomalies"`
 	Message   string            `json:"message"`          // of the first anomaly
 	Others    map[string]string `json:"others,omitempty"` // the messages of the others, by their names
@@ -108,15 +111,16 @@ type Finding struct {
 	Of     int `json:"of"`
 	// Has are the kinds of faults and the settings of its scenario. It needs no others.
 	Has []string `json:"has,omitempty"`
-	// Needs are the kinds of faults and the settings that its scenario is known to need. Shows are the
-	// anomalies of that scenario, and Aliases those of the findings that were merged into this one.
+	// Needs are the kinds of faults and the settings that its scenario is known to need. Shows are
+	// the anomalies of that scenario, and Aliases those of the findings that were merged into this
+	// one.
 	Needs   []string `json:"needs,omitempty"`
 	Shows   []string `json:"shows,omitempty"`
 	Aliases []string `json:"aliases,omitempty"`
 	// Control is the change after which the scenario is valid; empty: none is known.
 	Control string `json:"control,omitempty"`
-	// Known is the name of the known finding that it is; empty: it is new. Tested are the other faults
-	// of its runs, which have run without its own.
+	// Known is the name of the known finding that it is; empty: it is new. Tested are the other
+	// faults of its runs, which have run without its own.
 	Known  string   `json:"known,omitempty"`
 	Tested []string `json:"tested,omitempty"`
 	// Rejected are the changes that were tried in vain in this stage.

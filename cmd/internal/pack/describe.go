@@ -16,8 +16,8 @@ import (
 
 	"schism/checker"
 	"schism/checker/report"
+	"schism/configs/strictyaml"
 	"schism/history"
-	"schism/internal/lazy"
 	"schism/run"
 	"schism/scenario"
 )
@@ -45,11 +45,7 @@ func (p *Pack) describe(s *scenario.Scenario, result *checker.Result, n *needed)
 	}
 	p.Text = p.hidden.hide(report.Markdown(report.Input{History: h, Result: result,
 		Scenario: report.Scenario{Target: s.Cluster.Name(), Runtime: s.Cluster.Runtime}}))
-	p.Text += "\n### Run it again\n\n" + variables(n.scenario) + fmt.Sprintf("    tar -xzf %[1]s.tar.gz && cd %[1]s\n"+
-		"    schism run scenario.yaml --repeat 10 --until %v\n\n"+
-		"The seed fixes the operations and the faults, but not the timing, so it may take several runs. "+
-		"`report.html` shows the run with the nodes' logs, and `schism check .` checks its history again.\n",
-		checker.ShowPath(p.Name), result.Verdict)
+	p.Text += p.again(n.scenario, result.Verdict)
 	if err := p.list(); err != nil {
 		return err
 	}
@@ -57,16 +53,9 @@ func (p *Pack) describe(s *scenario.Scenario, result *checker.Result, n *needed)
 	return errors.Join(os.WriteFile(p.path("README.md"), []byte(readme), 0o644), p.list())
 }
 
-var variable = lazy.Regexp(`\$?\$\{(\w+)\}`)
-
 // variables returns a paragraph about the environment variables of a scenario, or "".
 func variables(scenario []byte) string {
-	var names []string
-	for _, m := range variable().FindAllStringSubmatch(string(scenario), -1) {
-		if !strings.HasPrefix(m[0], "$$") && m[1] != "PWD" && !slices.Contains(names, m[1]) {
-			names = append(names, m[1])
-		}
-	}
+	names := slices.DeleteFunc(strictyaml.Variables(string(scenario)), func(name string) bool { return name == "PWD" })
 	if len(names) == 0 {
 		return ""
 	}

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"schism/checker"
+	"schism/cmd/internal/recording"
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/logtime"
@@ -38,9 +39,10 @@ type Pack struct {
 	Files    []File   // sorted by name
 	Warnings []string // what the sender should look at
 
-	dir    history.RunDir
-	hidden hider
-	modes  map[string]fs.FileMode // of the files that the scenario needs, by name
+	dir       history.RunDir
+	hidden    hider
+	recording *recording.Manifest    // nil: the pack has none
+	modes     map[string]fs.FileMode // of the files that the scenario needs, by name
 }
 
 // File is a file of a pack.
@@ -86,7 +88,7 @@ func Make(dir history.RunDir, o Options) (_ *Pack, err error) {
 		p.Warnings = append(p.Warnings, "the nodes' data may have passwords or keys: schism masks only the values "+
 			"of the scenario's variables, and not in files that a node has compressed")
 	}
-	if err := errors.Join(p.copyRun(dir, o.Data), p.copyNeeded(needed)); err != nil {
+	if err := errors.Join(p.copyRun(dir, o.Data), p.copyNeeded(needed), p.copyRecording(dir, o.Without)); err != nil {
 		return nil, err
 	}
 	return p, p.describe(s, result, needed)

@@ -12,4 +12,6 @@ type Hunt struct {
 	Played func()
 	// Sparing makes the checks during the run take less processor time, and find anomalies later.
 	Sparing bool
+	// Unreported leaves out the result and the report, for a caller that judges the files again.
+	Unreported bool
 }
