@@ -42,6 +42,10 @@ func TestJSON_Answers(t *testing.T) {
 		client := dial(t, c.text, serveLines(t, func(_ string, conn net.Conn) bool {
 			text, ends := strings.CutSuffix(c.answer, "EOF")
 			_, err := io.WriteString(conn, text)
+			if err == nil && ends { // after Close, a reply of the client would get a reset
+				_ = conn.(*net.TCPConn).CloseWrite()
+				_, _ = io.Copy(io.Discard, conn)
+			}
 			return err == nil && !ends
 		}))
 		for range 2 {
