@@ -26,7 +26,6 @@ var (
 	memory []byte // from Leave on; nil unless the run is recorded
 	leave  func()
 	ticker sync.Once
-	sink   byte // the compiler must keep the read
 )
 
 // Enable takes the memory from Leave to the end of the table. Pass calls left when it finds Leave
@@ -42,8 +41,7 @@ func Pass(at time.Duration) {
 		return
 	}
 	ticker.Do(func() { go tick(time.Now().Add(-at)) })
-	sink = memory[pageSize+at.Microseconds()]
-	if memory[0] != 0 {
+	if memory[pageSize+at.Microseconds()] == 0 && memory[0] != 0 { // the machine stops between these reads
 		leave()
 	}
 }
