@@ -80,9 +80,12 @@ func TestOpening_EachWorkload(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	distinct := slices.Compact(slices.Sorted(slices.Values(workloads)))
-	if len(distinct) != len(workloads) || len(workloads) < 9 || workloads[0] != "register" || others < 20 {
-		t.Errorf("the workloads at full speed are %v, beside %d other runs", workloads, others/2)
+	supported := slices.DeleteFunc(slices.Sorted(slices.Values(workload.Names())), func(name string) bool {
+		_, err := h.Parse("workload.name=" + name)
+		return err != nil
+	})
+	if !slices.Equal(slices.Sorted(slices.Values(workloads)), supported) || workloads[0] != "register" || others < 20 {
+		t.Errorf("the workloads at full speed are %v, want %v; beside %d other runs", workloads, supported, others/2)
 	}
 }
 

@@ -3,6 +3,7 @@ package draw
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -17,7 +18,8 @@ func (d *draft) prefer(name, mix string) {
 	}
 	other := *d
 	other.settings = filter(d.settings, func(s string) bool { // these belong to the workload that was drawn
-		return !strings.HasPrefix(s, "workload.aborts=") && !strings.HasPrefix(s, "workload.mix=")
+		path, _, _ := strings.Cut(s, "=")
+		return !slices.Contains([]string{"workload.aborts", "workload.mix", "workload.watchers"}, path)
 	})
 	settings := []string{"workload.name=" + name}
 	if mix != "" {
@@ -25,6 +27,7 @@ func (d *draft) prefer(name, mix string) {
 	}
 	if other.try(settings...) {
 		*d = other
+		d.propose("workload.watchers", true)
 	}
 }
 

@@ -21,11 +21,10 @@ type dimension struct {
 // dimensions returns what a hunt varies besides faults, in the order in which it chooses. Later
 // values must suit the earlier ones, else the setting keeps its default.
 func dimensions() []dimension {
-	revealing := []string{"append", "list-append", "register"} // these workloads show the most
 	return []dimension{
 		{"cluster.nodes", oneOf("3", "3", "3", "5")},
 		{"cluster.spares", nil},
-		{"workload.name", oneOf(append(workload.Names(), slices.Repeat(revealing, 4)...)...)},
+		{"workload.name", drawWorkload},
 		{"workload.mix", drawMix},
 		{"workload.clients", drawClients},
 		{"workload.watchers", oneOf("true")},
@@ -38,6 +37,15 @@ func dimensions() []dimension {
 
 func oneOf(values ...string) func(*rand.Rand, *draft) string {
 	return func(random *rand.Rand, _ *draft) string { return pick(random, values...) }
+}
+
+// drawWorkload chooses among the workloads that the client supports.
+func drawWorkload(random *rand.Rand, d *draft) string {
+	revealing := []string{"append", "list-append", "register"} // these workloads show the most
+	names := append(workload.Names(), slices.Repeat(revealing, 4)...)
+	return pick(random, filter(names, func(name string) bool {
+		return name == d.base.Workload.Name || slices.Contains(d.workloads, name)
+	})...)
 }
 
 // drawMix gives a share to each operation of the workload that the driver has, and leaves some out

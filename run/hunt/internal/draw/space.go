@@ -13,6 +13,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/nemesis"
 	"schism/scenario"
+	"schism/workload"
 )
 
 // Base is the scenario from which a hunt starts. What it says stays as it is; the hunt chooses the
@@ -43,6 +44,7 @@ type Space struct {
 	varied       []string            // their paths
 	given        []string            // the paths of all settings that the user has decided
 	open         []dimension
+	workloads    []string           // that suit the client and the user's settings
 	selectors    []nemesis.Selector // what the system supports
 	// kinds and ofDisks are the faults that the system and the runtime support. Those in ofDisks
 	// need disks that can fail.
@@ -107,6 +109,10 @@ func (s *Space) surveySettings() error {
 		s.given = append(s.given, path)
 	}
 	s.open = filter(dimensions(), func(d dimension) bool { return !decided(d.path, s.given) })
+	s.workloads = filter(workload.Names(), func(name string) bool {
+		_, err := s.Parse("workload.name=" + name)
+		return err == nil
+	})
 	return err
 }
 

@@ -254,3 +254,23 @@ client: {driver: etcd}
 		t.Errorf("the hunt would use the selectors %v", s.selectors)
 	}
 }
+
+// A workload that the client lacks is never drawn, so it cannot fall back to registers.
+func TestDrawWorkload_OnlySupported(t *testing.T) {
+	s := surveyed(t, `
+name: store
+cluster: {binary: sh, ports: [client]}
+client: {exec: sh, operations: [read, write, send, poll]}
+`)
+	d, err := s.newDraft(Lessons{}, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	drawn := make(map[string]int)
+	for range 600 {
+		drawn[drawWorkload(d.random, d)]++
+	}
+	if len(drawn) != 2 || drawn["log"] < 60 || drawn["register"] < drawn["log"] {
+		t.Errorf("drawn: %v", drawn)
+	}
+}
