@@ -57,8 +57,8 @@ func TestRecipes_All(t *testing.T) {
 		s := bundled
 		if slices.Contains(r.Needs, "maintenance") {
 			s = etcd
-		} else if r.Name == "halfway" {
-			s = surveyed(t, store, "cluster.nodes=3")
+		} else if r.Name == "halfway" || r.Name == "strangers" {
+			s = surveyed(t, store, "cluster.nodes=3", "timeouts.failover=1s")
 		}
 		if !strings.Contains(r.About, ". ") || !strings.HasSuffix(r.About, ".") {
 			t.Errorf("%s must say what happens, and which bugs that shows: %q", r.Name, r.About)

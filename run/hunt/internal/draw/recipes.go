@@ -101,6 +101,9 @@ func inGo() []*Recipe {
 		{Name: "halfway", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).halfway,
 			About: "A node crashes while it catches up, and must then elect a leader without the node that it " +
 				"was learning from. It shows a node that claims more than it has saved."},
+		{Name: "strangers", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).strangers,
+			About: "A node misses changes of the members, and is needed as soon as it is back. " +
+				"It shows nodes that refuse a vote or a leader because their list of members is old."},
 		{Name: "paused-leader", Scope: Theme, Weight: 1, Needs: replicated, write: (*episode).pausedLeader,
 			About: "Reads wait at a frozen leader while the others elect a new one and write. " +
 				"It shows reads without a majority."},
