@@ -183,7 +183,7 @@ func selectorTopics() []Topic {
 func momentTopics() []Topic {
 	const more = `The name of the step stands for the first node that reaches the moment. at: SELECTOR limits the nodes. If
 the moment does not come, the run is vacuous. census.json in the directory of a run lists the lines and calls of a
-system. See docs/faults.md.`
+system. See docs/schedules.md.`
 	return []Topic{
 		{Group: "moments", Name: "disk-call", About: "hold a create, write, fsync, rename, truncate or unlink for a kill",
 			More: paragraphs(`In a sequence, write {until: {before: rename, files: "*.snap"}, within: 30s, name: m}, and then

@@ -79,22 +79,20 @@ func TestDocs_PythonReader(t *testing.T) {
 	}
 }
 
-// The tester knows the node's failpoints from a list of its own, for neither is linked to the
-// other; the list is the node's table, and the pages tell of each.
+// The tester does not import the node, so it has its own list of failpoints. That list and the
+// manual must match the node's table.
 func TestFailpoints_SameAsNode(t *testing.T) {
 	known := raftkv.New().Failpoints()
 	if names := failpoint.Names(); !slices.Equal(known, names) {
 		t.Errorf("the system says %v, and the node has %v", known, names)
 	}
-	for _, page := range []string{"../docs/faults.md", "../docs/control.md"} {
-		text, err := os.ReadFile(page)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, name := range known {
-			if !strings.Contains(string(text), "`"+name+"`") {
-				t.Errorf("%s does not tell of %s", page, name)
-			}
+	page, err := os.ReadFile("../docs/control.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range known {
+		if !strings.Contains(string(page), "`"+name+"`") {
+			t.Errorf("docs/control.md lacks the failpoint %s", name)
 		}
 	}
 }

@@ -1,9 +1,3 @@
-// Package engine decides whether the objects of a history are linearizable. An object is
-// linearizable if each operation can take effect at one moment between its call and its return, so
-// that every answer fits.
-//
-// The engine takes the steps that are the same for every kind of object. A model, such as
-// checker/register for registers, implements its own steps as a Key.
 package engine
 
 import (

@@ -1,12 +1,3 @@
-// Package txn decides whether a history of transactions keeps an isolation level. It finds out
-// which version followed which, which transactions saw it and which did not. It reports an anomaly
-// if these dependencies form a cycle that the level forbids. If the level promises the order of
-// each client or of real time, that order counts too.
-//
-// Sources: Adya, "Weak Consistency" (MIT, 1999), for the names and the dependency graph; Cerone and
-// Gotsman, "Analysing Snapshot Isolation" (J. ACM, 2018), for snapshot isolation; Daudjee and Salem
-// (VLDB 2006) for its strong variants; Kingsbury and Alvaro, "Elle" (VLDB 2020), for inferring all
-// this from the answers that clients got.
 package txn
 
 import (

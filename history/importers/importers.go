@@ -1,6 +1,3 @@
-// Package importers reads the histories of other tools, such as Jepsen, so that schism can judge
-// runs that it did not record. It never guesses: input that it cannot understand is an error with
-// the line number, and it counts the events that it leaves out.
 package importers
 
 import (

@@ -13,10 +13,62 @@
 // earlier hunts, and memory.go what they have learned. workers.go runs shards on Kubernetes.
 //
 // The three packages below it run nothing and keep no state. This package has the jobs (jobs.go),
-// the State, and the directory with its page. The search keeps at least half of the jobs while the
-// examiner works.
+// the State, and the directory with its page.
 //
 // Everything that a hunt knows is in its State, which one lock guards. Each change is saved at
 // once, so a hunt that is killed can go on (resume.go). The hunt decides by the codes in a result,
 // never by its sentences; oldfiles.go alone reads those of earlier versions, which lack the codes.
+//
+// # What a hunt learns
+//
+//   - The workloads of a client program, unless the scenario names them: it sends each workload
+//     once, and leaves out those that get errors (client.go).
+//   - The failover time after a kill and after a cut, which is the gap in the writes. If no node
+//     takes over within 20 s of the kill, no later run waits for an election (leadership.go).
+//   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
+//     25 to 150 operations a second. The shortest time-out is eight latencies, and at least 500 ms.
+//   - The times until the first write, a start and a recovery. Later runs wait a multiple of these.
+//     A run without a first write can prove nothing, so it ends within seconds.
+//   - That the load is too high: a kind of operation never succeeds, or the fewest jobs keep the
+//     machine busy. The next 30 runs have fewer clients, a lower rate, more keys and longer
+//     time-outs (learn.go).
+//   - Which faults and workloads test nothing. If more than a third of their runs are vacuous, only
+//     one run in 16 may still have them.
+//   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that came just
+//     before it (moments.go).
+//
+// # How a finding is examined
+//
+// A finding is ready after these steps:
+//
+//  1. Repeat its scenario, first only the episode that the proof points to. A race seldom comes
+//     back at once, so the scenario may get up to ten rounds of its faults.
+//  2. Remove faults and features of the workload while the anomaly comes back about as often.
+//  3. Reduce nodes, clients, keys, the rate and long times all at once.
+//  4. Find a control. It lacks faults, an entry of cluster.options or a feature of the workload,
+//     and has the same command, client and checks. It must be valid 5 to 30 times, because a
+//     scenario that fails one run in five often passes five in a row.
+//
+// When all findings are ready, each is polished:
+//
+//  5. Run the faults that were removed, in case they are a second cause.
+//  6. Reduce the settings one by one. A smaller scenario replaces the file only with its control.
+//  7. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario.
+//
+// A run needs minutes to prove that a system does not come back. So shrinking waits only seconds
+// for that, the count has four whole runs, and the control comes last.
+//
+// The examiner takes the finding that it can finish soonest, and changes to one that is twice as
+// quick. It gets half of the jobs: three quarters in the last third of a hunt, and a quarter while
+// all findings are ready. Up to two of three runs of the search leave out a fault that a finding
+// needs, so that other causes can show.
+//
+// # Jobs and clusters
+//
+// With child processes, the number of jobs follows the machine, from one to twelve for each
+// processor. A tenth to a fifth of its time stays idle, and half of its memory free. A run whose
+// system has served no write for five seconds lends its job to another run.
+//
+// Starting containers often takes longer than a run, so consecutive runs share a cluster. The next
+// run gets a new one after an anomaly, a theme, or a fault that may have left something behind.
 package hunt

@@ -15,6 +15,15 @@
 // All times are multiples of a beat: the time that the system takes to notice that a node is gone.
 // Bugs hide just below and just above it.
 //
+// After an episode, a run waits for a write, and then until every node is back. If one is not, the
+// run skips its other faults: a restart, an election or a snapshot might repair that node. A stuck
+// follower may forward requests as a healthy one does, so some runs make writes depend on it.
+//
+// The recipe at-moments strikes at the log lines and disk calls of earlier runs, the rare ones
+// first. It provokes each with a fault that came before it then. Its waits are optional, so a
+// moment that does not come costs no run; shrinking removes such a wait or makes it required. A
+// trigger fires only on the first matching call, so the recipe recoveries tries the later calls.
+//
 // Each fault gets a name such as late-heir-3, which says which recipe wrote it. The names survive
 // in the scenario of a run and of a finding, and the accounts of the recipes rest on them
 // (account.go).

@@ -1,0 +1,30 @@
+// Package importers reads the histories of other tools, such as Jepsen, so that schism can judge
+// runs that it did not record. It never guesses: input that it cannot understand is an error with
+// the line number, and it counts the events that it leaves out.
+//
+// docs/import.md has the formats and the main rules. These apply to rarer cases:
+//
+//   - Errors: an operation that the model lacks, a completion without an invocation, a second
+//     completion, an answer about another key or value, a completion that is older than its
+//     invocation, an :index that goes back, and a :process or :time in only some events.
+//   - Values that cannot be a pair rule keys out, such as a write of 1 or a cas [1 2]. Without such
+//     evidence, a cas [1 [2 3]] may be on the key 1, or from 1 to the pair, and is an error. For
+//     scan and watch, a pair in place of a row or a revision has a key.
+//   - Some tools copy the answer of a read into its invocation. Only the answer counts.
+//   - Maps, sets, ratios and tagged values are errors as values. So are :a and ":a" in one history,
+//     and the keys 3 and "3". Two spellings of a value cause no error if the history is valid with
+//     them as different values, because it is then also valid with them as equal ones.
+//   - A transaction may spell out its operations, omit :f, or have :read or :write there. An
+//     invoked read may be [:r key].
+//   - In JSON, the field "0" of a bank's balances is the account 0. A balance of nil is an account
+//     that does not exist.
+//   - A token in the answer to an acquire is ignored if the acquire named no owner.
+//   - A drain counts as one dequeue for each value, all open from its call to its answer. A drain
+//     without an answer is an error, because it is unknown how much it took. A drain may also log
+//     each of its dequeues, as Jepsen's test of RabbitMQ does.
+//   - In a log, lines of other loggers are counted and skipped. If it has events of jepsen.util or
+//     jepsen.print, only those count. Lines without a prefix continue the error of the operation
+//     before them. If that has none, they are refused, because they may be the rest of its value.
+//   - The size of the text is known before any of it is kept, unless it comes uncompressed from a
+//     pipe.
+package importers
