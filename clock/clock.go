@@ -96,6 +96,18 @@ func Now(ctx context.Context) time.Time {
 // Since returns the time that has passed since t on the clock of ctx.
 func Since(ctx context.Context, t time.Time) time.Duration { return Now(ctx).Sub(t) }
 
+// Stalls returns for how long the clock of ctx has stood still so far.
+func Stalls(ctx context.Context) time.Duration {
+	c, ok := ctx.Value(key{}).(*Clock)
+	if !ok {
+		return 0
+	}
+	c.now()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.stalled
+}
+
 // Sleep waits for span on the clock of ctx, or until ctx ends.
 func Sleep(ctx context.Context, span time.Duration) {
 	end := Now(ctx).Add(span)

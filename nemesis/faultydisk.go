@@ -92,7 +92,7 @@ func (f *failDisks) Describe() history.Fault {
 // Before returns an error if a disk does not work properly even before the fault.
 func (f *failDisks) Before(ctx context.Context, e *Env) error {
 	var seen string
-	for range beforeTries {
+	for range probeTries {
 		sound, what, err := testDisks(ctx, e, f.nodes, f.healthy)
 		if err != nil || sound {
 			return err

@@ -10,6 +10,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"schism/clock"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -160,7 +161,7 @@ func (c *cutLinks) Describe() history.Fault {
 func (c *cutLinks) Before(ctx context.Context, e *Env) error {
 	silent, began := e.cuts.free(c.links), time.Now()
 	defer func() { c.answer = time.Since(began) }()
-	for range beforeTries {
+	for range probeTries {
 		var err error
 		if silent, err = e.probe(ctx, silent, false, probeWait); err != nil || len(silent) == 0 {
 			return err
@@ -169,14 +170,14 @@ func (c *cutLinks) Before(ctx context.Context, e *Env) error {
 	return fmt.Errorf("%s already silent before the cut", linksText(silent))
 }
 
-// beforeTries is how often a link that seems silent before the cut is probed. On a loaded machine
-// an answer may be late, but a link that is really cut never answers.
-const beforeTries = 4
+// probeTries is how often a doubtful measurement is made. On a loaded machine an answer may be late,
+// but a link that is really cut never answers.
+const probeTries = 4
 
 func (c *cutLinks) Apply(ctx context.Context, e *Env) error { return e.cut(ctx, c.links, +1) }
 
 func (c *cutLinks) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	open, err := e.probe(ctx, c.links, true, c.silence())
+	open, err := c.open(ctx, e)
 	if err != nil {
 		return false, "", err
 	}
@@ -188,6 +189,18 @@ func (c *cutLinks) Bites(ctx context.Context, e *Env) (bool, string, error) {
 }
 
 func (c *cutLinks) Undo(ctx context.Context, e *Env) error { return e.cut(ctx, c.links, -1) }
+
+// open returns the links that still answer. While schism stalls it hears no answer, so a probe that
+// met a stall is repeated.
+func (c *cutLinks) open(ctx context.Context, e *Env) ([]cluster.Link, error) {
+	for tries := 1; ; tries++ {
+		before := clock.Stalls(ctx)
+		open, err := e.probe(ctx, c.links, true, c.silence())
+		if err != nil || len(open) > 0 || clock.Stalls(ctx) == before || tries == probeTries {
+			return open, err
+		}
+	}
+}
 
 func (c *cutLinks) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	free := e.cuts.free(c.links)

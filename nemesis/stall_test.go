@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -75,6 +76,41 @@ func TestRun_StallExtendsSteps(t *testing.T) {
 			})
 		})
 	}
+}
+
+// deaf is a cluster whose answers do not reach schism during a stall.
+type deaf struct {
+	*world
+	stalled *atomic.Bool
+}
+
+func (d deaf) Probe(ctx context.Context, links []cluster.Link, wait time.Duration) (map[cluster.Link]bool, error) {
+	if d.stalled.Load() {
+		time.Sleep(wait)
+		d.stalled.Store(false)
+		return nil, nil
+	}
+	return d.world.Probe(ctx, links, wait)
+}
+
+// Silence during a stall does not prove a cut.
+func TestCutLinks_StallIsNoSilence(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, run := deaf{newWorld(), new(atomic.Bool)}, new(clock.Clock)
+		c.stalled.Store(true)
+		go func() {
+			_ = run.Run(t.Context(), func(time.Duration) error {
+				<-t.Context().Done() // nothing updates the clock any more
+				return nil
+			})
+		}()
+		synctest.Wait()
+		cut := &cutLinks{links: between([]string{"n1"}, []string{"n2"})}
+		bites, seen, err := cut.Bites(clock.With(t.Context(), run), &Env{Cluster: c})
+		if bites || err != nil {
+			t.Errorf("a cut that was never applied is proved: %s, %v", seen, err)
+		}
+	})
 }
 
 // slowEngine needs a minute for a start, which it completes in any case.

@@ -116,7 +116,7 @@ func (s *shiftClocks) set(ctx context.Context, e *Env, nodes []string, to cluste
 // Bites reads the clocks again if some are right: a program that has just started gets the wrong
 // time a few milliseconds later.
 func (s *shiftClocks) Bites(ctx context.Context, e *Env) (holds bool, seen string, err error) {
-	for range beforeTries {
+	for range probeTries {
 		holds, seen, err = s.all(ctx, e, s.nodes, s.shift)
 		if holds || err != nil {
 			break
