@@ -33,9 +33,11 @@ type Exit struct {
 
 var (
 	// trapSignals are those that a program gets for an instruction that it cannot execute.
-	trapSignals = []syscall.Signal{syscall.SIGSEGV, syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP}
+	trapSignals = []syscall.Signal{syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP}
 	// trapWords are the same in languages that catch these signals.
-	trapWords = lazy.Regexp(`^(panic: runtime error|fatal error: |SIG(SEGV|BUS|ILL|FPE|TRAP): )|Segmentation fault`)
+	trapWords = lazy.Regexp(`^(fatal error: |SIG(BUS|ILL|FPE|TRAP): )`)
+	// strayWords are those of a program that has used a wrong address or index. The B is for BUS.
+	strayWords = lazy.Regexp(`^(panic: runtime error|SIGSEGV: |SUMMARY: AddressSanitizer: [^B\d])|Segmentation fault`)
 	// abortWords are those of a program that gives up on purpose.
 	abortWords = lazy.Regexp(`^(panic: |SIGABRT: )|panicked at|(?i:assertion\b.*\bfailed)`)
 	// settingWords name a mistake of the user. Many programs panic for that, too.
@@ -50,10 +52,16 @@ var (
 // which the node refuses its settings.
 func (x Exit) Crashed() bool {
 	signal := syscall.Signal(x.Signal)
-	if slices.Contains(trapSignals, signal) || trapWords().MatchString(x.Words) {
+	if x.Segfault() || slices.Contains(trapSignals, signal) || trapWords().MatchString(x.Words) {
 		return true
 	}
 	return (signal == syscall.SIGABRT || abortWords().MatchString(x.Words)) && !settingWords().MatchString(x.Words)
+}
+
+// Segfault reports whether the exit is a segmentation fault, or a runtime error of Go. A correct
+// node may give up when its disk fails, also with an abort or a bus error, but not like this.
+func (x Exit) Segfault() bool {
+	return syscall.Signal(x.Signal) == syscall.SIGSEGV || strayWords().MatchString(x.Words)
 }
 
 // UnexpectedExits returns the exits that neither a failing disk nor a change of the members

@@ -26,6 +26,7 @@ func TestRun_CrashAtStart(t *testing.T) {
 		{segfault, true},
 		{cluster.Exit{Status: "signal: aborted", Signal: 6, Words: "raft.c:12: assertion term > 0 failed"}, true},
 		{cluster.Exit{Status: "exit status 2", Words: "panic: runtime error: index out of range [3]"}, true},
+		{cluster.Exit{Status: "exit status 1", Words: "SUMMARY: AddressSanitizer: SEGV log.c:4 in put"}, true},
 		{cluster.Exit{Status: "exit status 2", Words: "panic: removed all voters"}, true},
 		{cluster.Exit{Status: "exit status 101", Words: "thread 'main' panicked at src/log.rs:7:5: no entry"}, true},
 		{cluster.Exit{Status: "exit status 2", Words: "flag provided but not defined: -id"}, false},
@@ -89,16 +90,17 @@ func TestRun_ExitWhileJoining(t *testing.T) {
 	}
 }
 
-// filling is a cluster whose node panics when its disk is full, and perhaps at its next start.
+// filling is a cluster whose node exits when its disk is full, and perhaps at its next start.
 type filling struct {
 	*memory.Cluster
+	exit        cluster.Exit
 	full, again bool
 }
 
 func (c *filling) SetDiskFault(_ context.Context, node string, f cluster.DiskFault) error {
 	c.full = f.Full
 	if c.full {
-		c.Exit(node, cluster.Exit{Status: "exit status 2", Words: "panic: no space left on device"})
+		c.Exit(node, c.exit)
 	}
 	return nil
 }
@@ -123,7 +125,8 @@ func TestRun_CrashAfterFullDisk(t *testing.T) {
 		virtually(t, fmt.Sprint(again), func(t *testing.T) {
 			o := inMemory(t)
 			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
-				return &filling{Cluster: m, again: again}
+				exit := cluster.Exit{Status: "exit status 2", Words: "panic: no space left on device"}
+				return &filling{Cluster: m, exit: exit, again: again}
 			})
 			outcome, _ := mustRun(t.Context(), t, cutLeader(t, "nemesis=[{at: 1s, for: 1s, full-disk: n3}]"), o)
 			wantFirstNote(t, outcome.Result, "Exits that a fault explains: n3 exited while its disk failed")
@@ -134,6 +137,20 @@ func TestRun_CrashAfterFullDisk(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A full disk does not explain a segmentation fault, even if the node has logged the disk's error.
+func TestRun_SegfaultAtFullDisk(t *testing.T) {
+	testenv.Need(t, "fuse", disk.Available())
+	virtually(t, "", func(t *testing.T) {
+		o, exit := inMemory(t), segfault
+		exit.Words = "write wal: no space left on device"
+		changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+			return &filling{Cluster: m, exit: exit}
+		})
+		outcome, _ := mustRun(t.Context(), t, cutLeader(t, "nemesis=[{at: 1s, for: 1s, full-disk: n3}]"), o)
+		wantCrash(t, outcome, "n3 exited unexpectedly, signal: segmentation fault")
+	})
 }
 
 func wantCrash(t *testing.T, outcome *Outcome, says string) {

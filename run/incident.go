@@ -22,7 +22,7 @@ func (j *journal) incident(i cluster.Incident) {
 	exit := history.Exit{Status: i.Exit.Status, Signal: i.Exit.Signal, Words: strictyaml.Mask(i.Exit.Words),
 		NoMemory: machine.MemoryKills() > j.killsBefore, Excuse: i.Exit.Excuse}
 	if i.Kind == cluster.Exited && !slices.Contains(j.s.Layout().Services, i.Node) { // a service is not under test
-		exit.Expected = cmp.Or(j.badDisk(i), j.noMember(i.Node, exit))
+		exit.Expected = cmp.Or(j.badDisk(i, exit), j.noMember(i.Node, exit))
 		// expectedCrash comes last, because it waits: the fault of the disk could be over by then.
 		if exit.Expected == "" && (j.expectedRefusal(i) || j.expectedCrash(i)) {
 			return // the history has the refusal, or the failpoint
@@ -78,8 +78,8 @@ func (j *journal) expectedRefusal(i cluster.Incident) bool {
 
 // badDisk returns why a node may exit if a fault has filled or broken its disk, and else "". The
 // fault starts the node again only when its disk works.
-func (j *journal) badDisk(i cluster.Incident) string {
-	if env := j.env.Load(); env != nil && env.BadDisk(i.Node) && !i.Exit.AtStart {
+func (j *journal) badDisk(i cluster.Incident, exit history.Exit) string {
+	if env := j.env.Load(); env != nil && env.BadDisk(i.Node) && !i.Exit.AtStart && !exit.Segfault() {
 		return "its disk failed"
 	}
 	return ""

@@ -24,6 +24,8 @@ import (
 //	               blames the time
 //	slow disk      for the aftermath                    never
 //	command        for the aftermath                    until it has served one after the aftermath
+//
+// A failing disk and a disk error never excuse a segmentation fault.
 
 // aftermath is how long after a fault a node may still exit because of it.
 const aftermath = 10 * time.Second
@@ -51,7 +53,7 @@ func excuseExit(h *history.History, x history.Exit) string {
 		return "the machine had run out of memory and killed processes"
 	case slices.Contains(outside, signal):
 		return "something outside of the node ended it"
-	case lacking != "":
+	case lacking != "" && !(x.Segfault() && diskFailed(h)):
 		return fmt.Sprintf("the machine may be the cause: %q", lacking)
 	}
 	return firstCause(h, x, func(f *history.FaultLife, effects history.Effects) bool {
@@ -62,7 +64,7 @@ func excuseExit(h *history.History, x history.Exit) string {
 		if recent && !startedAfter(h, x, f) {
 			harmed = append(harmed, effects.Any(history.DiskSlow, history.ClockWrong)...)
 		}
-		if recent && outlived(h, f, x.Node, x.At) {
+		if recent && outlived(h, f, x.Node, x.At) && !x.Segfault() {
 			harmed = append(harmed, effects[history.DiskError]...)
 		}
 		if untimely().MatchString(x.Words) {
@@ -84,10 +86,7 @@ func Exhausted(answers string) string {
 func excuseNoService(h *history.History, x history.Exit) string {
 	answers, _, _ := strings.Cut(x.Text, history.LastLine)
 	lacking := Exhausted(answers)
-	diskFailed := func(f history.FaultLife) bool {
-		return len(f.Resolved().Effects.Any(history.DiskFailed, history.DiskError)) > 0
-	}
-	if !slices.ContainsFunc(h.Faults, diskFailed) { // else the log may still end with the errors of that fault
+	if !diskFailed(h) {
 		lacking = cmp.Or(lacking, scarce().FindString(x.Words))
 	}
 	switch {
@@ -97,6 +96,14 @@ func excuseNoService(h *history.History, x history.Exit) string {
 		return "a change of the members has no outcome"
 	}
 	return excuseAtEnd(h, x)
+}
+
+// diskFailed reports whether a fault has made a disk fail. A log may then end with the errors of
+// that fault, which say nothing about the machine.
+func diskFailed(h *history.History) bool {
+	return slices.ContainsFunc(h.Faults, func(f history.FaultLife) bool {
+		return len(f.Resolved().Effects.Any(history.DiskFailed, history.DiskError)) > 0
+	})
 }
 
 // excuseAtEnd returns what may still act on a system at the end of a run, or "".

@@ -103,6 +103,9 @@ func TestDiskError_Excuses(t *testing.T) {
 		excused bool
 	}{
 		{outlived, history.Exit{Node: "n2", At: 5 * time.Second}, true},
+		{outlived, history.Exit{Node: "n2", At: 5 * time.Second, Signal: 7}, true}, // a mapped file failed
+		{outlived, history.Exit{Node: "n2", At: 5 * time.Second, Signal: 11}, false},
+		{outlived, history.Exit{Node: "n2", At: 5 * time.Second, Words: "panic: runtime error: index out of"}, false},
 		{outlived, history.Exit{Node: "n1", At: 5 * time.Second}, false},
 		{outlived, history.Exit{Node: "n2", At: 15 * time.Second}, false},
 		{restarted, history.Exit{Node: "n2", At: 5 * time.Second}, false},
