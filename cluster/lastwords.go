@@ -50,8 +50,9 @@ func (x Exit) Incident(node string) Incident {
 // can be long.
 const mostOfLog = 1 << 20
 
-// crash matches the line before the stack traces of a Go program that crashed.
-var crash = lazy.Regexp(`(?m)^(panic: |fatal error: |SIG[A-Z]+: ).*$`)
+// crash matches the line before the stack traces of a Go program that crashed, and the summary of
+// AddressSanitizer, unless that only counts leaks.
+var crash = lazy.Regexp(`(?m)^(panic: |fatal error: |SIG[A-Z]+: |SUMMARY: AddressSanitizer: \D).*$`)
 
 // rustPanic matches the place of a panic in Rust, and its message. Since Rust 1.73 that has a line
 // of its own. A program may outlive the panic of a thread, so it counts only near the end of a log.
@@ -69,6 +70,9 @@ const afterDenial = 8 << 10
 var causedBy = lazy.Regexp(`(?m)^Caused by: (.*)$`)
 
 const afterCause = 2 << 10
+
+// uncaught matches the exception that has ended a Java program. Other threads may log after it.
+var uncaught = lazy.Regexp(`(?m)^Exception in thread "main" (.*)$`)
 
 // LastWords returns the line that best explains why a process exited: the line that blames the
 // machine or names its crash, or otherwise the last one. The log of this process is between the
@@ -90,6 +94,9 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	}
 	if all := causedBy().FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
 		return string(all[len(all)-1][1])
+	}
+	if line := uncaught().FindSubmatch(text[max(0, len(text)-afterDenial):]); line != nil {
+		return string(line[1])
 	}
 	return logline.Last(string(withoutUsage(text)))
 }
