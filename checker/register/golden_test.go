@@ -2,6 +2,7 @@ package register
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -388,5 +389,32 @@ func TestGolden(t *testing.T) {
 			}
 			t.Log(a.Proof)
 		})
+	}
+}
+
+// Without the states of the nodes, a loss is a stale read whose message says more.
+func TestGolden_ProbablyLost(t *testing.T) {
+	const stale = `
+		2.000 c4 n4 write x 13
+		2.010 c4 ok
+		3.000 c7 n1 read x
+		3.003 c7 ok null`
+	const seenAgain = stale + `
+		4.000 c7 n1 read x
+		4.003 c7 ok 13`
+	for _, c := range []struct {
+		history string
+		read    int // keys at the end
+		lost    bool
+	}{{stale, 1, true}, {stale, 0, false}, {seenAgain, 1, false}} {
+		h := script(t, c.history)
+		h.FinalLooks = &history.Looks{Keys: 1, Read: c.read}
+		a := Checker{}.Check(t.Context(), h).Anomalies[0]
+		if a.Name != checker.StaleRead || strings.Contains(a.Message, "probably lost") != c.lost {
+			t.Errorf("%d final reads after %s\n%s: %s", c.read, c.history, a.Name, a.Message)
+		}
+		if err := checkertest.Truthful(h, a); err != nil {
+			t.Error(err)
+		}
 	}
 }

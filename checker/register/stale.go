@@ -46,6 +46,7 @@ type stale struct {
 	plain bool  // the write of the old value ended before the newer one began, so the proof needs nothing else
 	// The newer write was lost: a cas replaced an older value, or no later operation saw it.
 	overwritten, vanished bool
+	unseen                bool // no operation from the read on saw a value as new as that write
 }
 
 // staleness finds all stale operations in O(n log n), in the order of their calls.
@@ -70,6 +71,7 @@ func (k *key) staleness(s *valueChains, f finals) []stale {
 		found = append(found, stale{
 			read: int32(i), write: w, plain: k.plain(v, w, s),
 			overwritten: losses.overwrittenByCAS(w), vanished: losses.neverSeenAgain(int32(i), w),
+			unseen: losses.newestSeen[i] < k.ops[w].call,
 		})
 	}
 	return found

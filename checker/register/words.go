@@ -29,7 +29,8 @@ func (f *finding) toEngine() *engine.Finding {
 	case checker.DirtyRead:
 		out.Message = k.showAnswer(f.focus) + ", " + f.whyDirty(out)
 	case checker.StaleRead:
-		out.Message = k.showAnswer(f.focus) + ", although " + proofs.HadBeen(k.source(f.with), out.Focus) + f.whyOlder()
+		out.Message = k.showAnswer(f.focus) + ", although " + proofs.HadBeen(k.source(f.with), out.Focus) + f.whyOlder() +
+			f.mayBeLost()
 	case checker.LostWrite:
 		out.Message = f.loss()
 	case checker.Reordered:
@@ -88,6 +89,17 @@ func (f *finding) whyOlder() string {
 		return ""
 	}
 	return ", and the only write of " + k.shownValue(f.focus) + " had taken effect before that one"
+}
+
+// mayBeLost says so if a stale read may be a lost write: clients read every key at the end of the
+// run, and the write stayed away. Only the states of the nodes could prove a loss.
+func (f *finding) mayBeLost() string {
+	h := f.key.h
+	if f.stale == nil || !f.stale.unseen || h.FinalLooks == nil || h.FinalLooks.Read < h.FinalLooks.Keys ||
+		f.key.source(f.with).F == history.Delete {
+		return ""
+	}
+	return ", and no later read showed it, so it is probably lost"
 }
 
 // showComeback returns "x = 1 was read, replaced, and came back: ", and the operations for that.
