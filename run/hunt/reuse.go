@@ -101,9 +101,12 @@ func (r *reuse) stopStamps() (err error) {
 }
 
 // needsNewCluster reports whether a scenario may need disks, spares, images or a control port that
-// the cluster of another run lacks. That is so for all faults which only a recipe can name.
+// the cluster of another run lacks. That is so for all faults which only a recipe can name. A key
+// that the schedule names may also hold a value of that run.
 func needsNewCluster(s *scenario.Scenario) bool {
-	return s.Nemesis.OnDisk() || hasKind(s, func(k nemesis.Kind) bool {
+	namesKey := false
+	s.Nemesis.Each(func(step *nemesis.Step) { namesKey = namesKey || step.Ask != nil && step.Ask.Key != "" })
+	return namesKey || s.Nemesis.OnDisk() || hasKind(s, func(k nemesis.Kind) bool {
 		return k.Form.Text == "" || k.Form.Class == nemesis.Changes
 	})
 }

@@ -110,6 +110,20 @@ func TestReuse_OptionalInterfaces(t *testing.T) {
 	}
 }
 
+// Each run of a cluster has its own keys, except for those that its schedule names.
+func TestNeedsNewCluster_NamedKey(t *testing.T) {
+	for ask, want := range map[string]bool{"key: x": true, "every-key: true": false} {
+		s, err := scenario.Parse("ask.yaml",
+			[]byte("name: ask\nnemesis: [{at: 1s, sequence: [{ask: {f: read, at: n1, "+ask+"}}]}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if needsNewCluster(s) != want {
+			t.Errorf("with %s, needsNewCluster is %t", ask, !want)
+		}
+	}
+}
+
 // No run gets a cluster that has had a fault of disks or clocks, or whose disks cannot fail as it
 // needs. A finding names the runs that had its cluster before, and they stay.
 func TestHunt_EarlierRuns(t *testing.T) {
