@@ -30,9 +30,6 @@ func (h *hunt) sayProgress(ctx context.Context) {
 			if h.examiner.doing != "" {
 				lines = append(lines, "trying "+h.examiner.doing)
 			}
-			if h.state.Vacuous != "" {
-				lines = append(lines, "the last vacuous one: "+h.state.Vacuous)
-			}
 			h.o.Say("%s", strings.Join(append(lines, slow...), "\n  "))
 		})
 	}
