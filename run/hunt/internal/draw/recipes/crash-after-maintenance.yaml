@@ -1,7 +1,14 @@
-# Nodes crash right after their maintenance. It shows new files that lack an fsync, and nodes that
-# cannot start from them.
-weight: 8
+# Nodes crash right after their maintenance, before the next write can fsync anything. It shows new
+# files that replace old ones without an fsync, and nodes that cannot start from them.
 needs: [maintenance]
+weight: 2
+set: {workload: {write-once: 20%}}
+times: 6
 steps:
-  - {maintain: {task: $task, at: $(all|$nodes)}, name: task}
-  - {$crash: nodes of task, for: 10ms}
+  - wait: $beats(1)
+  - load: 0/s
+    meanwhile:
+      - wait: $beats(0.33)
+      - {maintain: {task: $task, at: all}}
+      # Only a torn power loss keeps a rename and loses the content.
+      - {$(torn-power-loss|torn-power-loss|$crash): all, for: 10ms}

@@ -4,6 +4,7 @@ needs: [elections]
 set: {workload: {name: register, mix: {read: 1, write: 2}, write-once: 20%}}
 times: 3
 steps:
+  - ask: {f: read, key: x, at: leader, name: old} # names the leader: under these faults it may step down
   - late-data: {links: $(leader->minority|leader->minority|minority->leader), connections: $(1|100)}
     name: late
     meanwhile:
@@ -12,4 +13,4 @@ steps:
         name: apart
         meanwhile:
           - wait: $beats($(1|4|4))
-          - {$(kill|pause): leader, meanwhile: [{end: late}, {end: apart}, {wait: $beats(2.5)}]}
+          - {$(kill|pause): nodes of old, meanwhile: [{end: late}, {end: apart}, {wait: $beats(2.5)}]}
