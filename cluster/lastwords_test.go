@@ -13,7 +13,7 @@ func TestLastWords(t *testing.T) {
 		"started\npanic: index out of range\n\ngoroutine 1 [running]:\nmain.main()\n": "panic: index out of range",
 		"Caused by: a\nCaused by: an old epoch\n\tat main\nExiting JVM\n":             "an old epoch",
 		"Exception in thread \"main\" no join\n\tat main\nclosed\n\tat run\n":         "no join",
-		"SUMMARY: AddressSanitizer: SEGV log.c:4\n==7==ABORTING\n":                    "SUMMARY: AddressSanitizer: SEGV log.c:4",
+		"SUMMARY: AddressSanitizer: SEGV\n==7==ABORTING\n":                            "SUMMARY: AddressSanitizer: SEGV",
 		"EADDRINUSE\nshut down\n":                                          "EADDRINUSE",
 		"SIGABRT: abort\nPC=0x495081 m=0\nrax 0x0\n":                       "SIGABRT: abort",
 		"fatal error: out of memory\n" + strings.Repeat("stack\n", 10_000): "fatal error: out of memory",

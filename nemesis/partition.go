@@ -170,8 +170,8 @@ func (c *cutLinks) Before(ctx context.Context, e *Env) error {
 	return fmt.Errorf("%s already silent before the cut", linksText(silent))
 }
 
-// probeTries is how often a doubtful measurement is made. On a loaded machine an answer may be late,
-// but a link that is really cut never answers.
+// probeTries is how often a doubtful measurement is made. On a loaded machine an answer may be
+// late, but a link that is really cut never answers.
 const probeTries = 4
 
 func (c *cutLinks) Apply(ctx context.Context, e *Env) error { return e.cut(ctx, c.links, +1) }
