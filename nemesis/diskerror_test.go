@@ -85,3 +85,19 @@ func TestDiskError_Mistakes(t *testing.T) {
 		}
 	}
 }
+
+// A node that has exited at a disk error can still lose power. Any other one that is down cannot.
+func TestPowerLoss_AfterExit(t *testing.T) {
+	w := newWorld()
+	w.down["n1"], w.down["n2"] = true, true
+	env := &Env{Cluster: w}
+	if err := env.badDisks.change([]string{"n1"}, +1, func(_, _ []string) error { return nil }); err != nil {
+		t.Fatal(err)
+	}
+	for node, refused := range map[string]bool{"n1": false, "n2": true} {
+		err := newCutPower(victims{nodes: []string{node}}, cluster.DiskChange{}).Before(t.Context(), env)
+		if (err != nil) != refused {
+			t.Errorf("%s: %v", node, err)
+		}
+	}
+}

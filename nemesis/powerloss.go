@@ -49,6 +49,14 @@ type cutPower struct {
 
 func (c *cutPower) Describe() history.Fault { return c.struckBy(history.Down, history.PowerLost) }
 
+// Before lets a node be down while its disk fails. It may have exited for that reason, and its
+// machine still has unsynced data to lose.
+func (c *cutPower) Before(ctx context.Context, e *Env) error {
+	others := c.killNodes
+	others.nodes = slices.DeleteFunc(slices.Clone(c.nodes), e.BadDisk)
+	return others.Before(ctx, e)
+}
+
 // Apply touches the disks only when all nodes are dead: nothing that one of them has heard from
 // another can then be newer than what the other one lost.
 func (c *cutPower) Apply(ctx context.Context, e *Env) error {
