@@ -44,7 +44,7 @@ func ofAnyObject() []clause {
 		{", but <gap a f> later <did f>", func(c claim) bool { return !shows(c.f, given(c.a)[0]) }, lost},
 		{", no later read showed it", func(c claim) bool { return c.gone(given(c.a)[0]) }, ""},
 		{", and no later read showed it", func(c claim) bool { return c.gone(given(c.a)[0]) }, ""},
-		{", so it is probably lost", nil, stale},
+		{", so it may be lost", nil, stale},
 		{", and no node held it at the end", func(c claim) bool { return c.heldByNone(given(c.a)[0]) }, ""},
 		{", but at the end none of the <n> node<s> that answered held it", func(c claim) bool {
 			return c.heldByNone(given(c.a)[0]) && number(c.n) == len(c.finals)

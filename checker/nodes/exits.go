@@ -40,12 +40,15 @@ func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
 	case restart != nil:
 		when += ", after " + checker.FaultText(restart)
 	}
+	disk := "its disk and its clock worked"
+	if first.Segfault() && diskFailed(h) {
+		disk = "its clock worked, a failing disk does not excuse a wrong memory access"
+	}
 	return checker.Check{Name: c.Name(), Verdict: checker.Invalid, Message: "A node crashed.",
 		Anomalies: []checker.Anomaly{{
 			Name: checker.CrashedNode, Ops: []int64{}, Focus: -1, Events: events, LastWords: lastWords(crashed),
 			Message: fmt.Sprintf("Crashed node: %s, %s.%s", when, what, earlier(h, first.At)),
-			Proof: "no fault had ordered it or damaged its files, its disk and its clock worked, and no signal came " +
-				"from outside.",
+			Proof: "no fault had ordered it or damaged its files, " + disk + ", and no signal came from outside.",
 		}}}
 }
 

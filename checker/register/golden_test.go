@@ -393,7 +393,7 @@ func TestGolden(t *testing.T) {
 }
 
 // Without the states of the nodes, a loss is a stale read whose message says more.
-func TestGolden_ProbablyLost(t *testing.T) {
+func TestGolden_MayBeLost(t *testing.T) {
 	const stale = `
 		2.000 c4 n4 write x 13
 		2.010 c4 ok
@@ -410,7 +410,7 @@ func TestGolden_ProbablyLost(t *testing.T) {
 		h := script(t, c.history)
 		h.FinalLooks = &history.Looks{Keys: 1, Read: c.read}
 		a := Checker{}.Check(t.Context(), h).Anomalies[0]
-		if a.Name != checker.StaleRead || strings.Contains(a.Message, "probably lost") != c.lost {
+		if a.Name != checker.StaleRead || strings.Contains(a.Message, "may be lost") != c.lost {
 			t.Errorf("%d final reads after %s\n%s: %s", c.read, c.history, a.Name, a.Message)
 		}
 		if err := checkertest.Truthful(h, a); err != nil {

@@ -99,7 +99,7 @@ func (f *finding) mayBeLost() string {
 		f.key.source(f.with).F == history.Delete {
 		return ""
 	}
-	return ", and no later read showed it, so it is probably lost"
+	return ", and no later read showed it, so it may be lost"
 }
 
 // showComeback returns "x = 1 was read, replaced, and came back: ", and the operations for that.
