@@ -1,0 +1,42 @@
+// Command kv serves an embedded store over HTTP: kv FOLDER ADDRESS. A build tag chooses the store.
+package main
+
+import (
+	"io"
+	"log"
+	"net/http"
+	"os"
+)
+
+// store fsyncs each put. get returns "" for a key without a value.
+type store interface {
+	get(key string) (string, error)
+	put(key, value string) error
+	compact() error
+}
+
+func main() {
+	db, err := open(os.Args[1])
+	if err != nil {
+		log.Fatal(err)
+	}
+	handle("GET /kv/{key}", func(key, _ string) (string, error) { return db.get(key) })
+	handle("PUT /kv/{key}", func(key, value string) (string, error) { return "", db.put(key, value) })
+	handle("POST /compact", func(_, _ string) (string, error) { return "", db.compact() })
+	log.Fatal(http.ListenAndServe(os.Args[2], nil))
+}
+
+func handle(pattern string, do func(key, body string) (string, error)) {
+	http.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+		var answer string
+		body, err := io.ReadAll(r.Body)
+		if err == nil {
+			answer, err = do(r.PathValue("key"), string(body))
+		}
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+		_, _ = io.WriteString(w, answer) // the client notices a broken connection
+	})
+}

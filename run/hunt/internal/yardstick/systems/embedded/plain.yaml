@@ -1,0 +1,10 @@
+name: embedded
+cluster:
+  runtime: process
+  binary: ./buntdb
+  nodes: 1
+  ports: [client]
+  command: '{{.Data}} {{.Addr "client"}}'
+client:
+  read: {http: "GET /kv/{{.Key}}", absent: '200 and ""'}
+  write: {http: "PUT /kv/{{.Key}}", body: "{{.Value}}", ok: 200}

@@ -1,0 +1,15 @@
+programs:
+  buntdb: {package: ./_kv, modules: [github.com/tidwall/buntdb@v1.3.2]}
+  badger: {package: ./_kv, modules: [github.com/dgraph-io/badger/v4@v4.9.6], tags: badger}
+newer: ['cluster.maintenance={compact: {http: POST /compact}}']
+bugs:
+  buntdb-shrink:
+    signs:
+      - {anomalies: [stale-read, lost-write], with: [maintain, any-power-loss], without: [disk-error]}
+  buntdb-fsync:
+    signs:
+      - {anomalies: [crashed-node], with: [disk-error, any-power-loss], log: invalid database}
+  badger-empty-file:
+    set: [cluster.binary=./badger]
+    signs:
+      - {anomalies: [crashed-node], message: Create a new file}
