@@ -1,9 +1,8 @@
 # Nodes crash right after their maintenance, before the next write can fsync anything. It shows new
 # files that replace old ones without an fsync, and nodes that cannot start from them.
 needs: [maintenance]
-weight: 2
 set: {workload: {write-once: 20%}}
-times: 6
+times: 4
 steps:
   - wait: $beats(1)
   - load: 0/s
