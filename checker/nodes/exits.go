@@ -48,7 +48,7 @@ func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
 		Anomalies: []checker.Anomaly{{
 			Name: checker.CrashedNode, Ops: []int64{}, Focus: -1, Events: events, LastWords: lastWords(crashed),
 			Message: fmt.Sprintf("Crashed node: %s, %s.%s", when, what, earlier(h, first.At)),
-			Proof: "no fault had ordered it or damaged its files, " + disk + ", and no signal came from outside.",
+			Proof:   "no fault had ordered it or damaged its files, " + disk + ", and no signal came from outside.",
 		}}}
 }
 
