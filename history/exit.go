@@ -36,8 +36,10 @@ var (
 	trapSignals = []syscall.Signal{syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP}
 	// trapWords are the same in languages that catch these signals.
 	trapWords = lazy.Regexp(`^(fatal error: |SIG(BUS|ILL|FPE|TRAP): )`)
-	// strayWords are those of a program that has used a wrong address or index. The B is for BUS.
-	strayWords = lazy.Regexp(`^(panic: runtime error|SIGSEGV: |SUMMARY: AddressSanitizer: [^B\d])|Segmentation fault`)
+	// segfaultWords are those of a program that has used a wrong address or index. They leave out
+	// AddressSanitizer's reports of a bus error ("BUS") and of leaks ("12 byte(s) leaked").
+	segfaultWords = lazy.Regexp(`^(panic: runtime error|SIGSEGV: |SUMMARY: AddressSanitizer: [^B\d])|` +
+		`Segmentation fault`)
 	// abortWords are those of a program that gives up on purpose.
 	abortWords = lazy.Regexp(`^(panic: |SIGABRT: )|panicked at|(?i:assertion\b.*\bfailed)`)
 	// settingWords name a mistake of the user. Many programs panic for that, too.
@@ -61,7 +63,7 @@ func (x Exit) Crashed() bool {
 // Segfault reports whether the exit is a segmentation fault, or a runtime error of Go. A correct
 // node may give up when its disk fails, also with an abort or a bus error, but not like this.
 func (x Exit) Segfault() bool {
-	return syscall.Signal(x.Signal) == syscall.SIGSEGV || strayWords().MatchString(x.Words)
+	return syscall.Signal(x.Signal) == syscall.SIGSEGV || segfaultWords().MatchString(x.Words)
 }
 
 // UnexpectedExits returns the exits that neither a failing disk nor a change of the members
