@@ -150,7 +150,7 @@ func (d *Disk) mount() (err error) {
 		defer syscall.ForkLock.RUnlock()
 		defer keepFromChildren("/dev/fuse")
 	}
-	d.server, err = fusefs.Mount(d.point, &node{root.(*fusefs.LoopbackNode), d}, &fusefs.Options{
+	options := &fusefs.Options{
 		MountOptions: fuse.MountOptions{
 			AllowOther:        asRoot, // programs may run as any user
 			Options:           []string{"default_permissions"},
@@ -162,8 +162,13 @@ func (d *Disk) mount() (err error) {
 		},
 		EntryTimeout: &unchanged, AttrTimeout: &unchanged, NegativeTimeout: &unchanged,
 		NullPermissions: true,
-	})
-	return err
+	}
+	files := directWrites{fusefs.NewNodeFS(&node{root.(*fusefs.LoopbackNode), d}, options)}
+	if d.server, err = fuse.NewServer(files, d.point, &options.MountOptions); err != nil {
+		return err
+	}
+	go d.server.Serve()
+	return d.server.WaitMount()
 }
 
 // Release unmounts a disk at point whose process died without Close. It does nothing if there is

@@ -401,6 +401,42 @@ func TestFail_FsyncOfFolder(t *testing.T) {
 	}
 }
 
+// After a failed fsync, the next one saves direct writes, but not those in the page cache.
+func TestFail_Fsync(t *testing.T) {
+	for name, c := range map[string]struct {
+		open, later int
+		stays       bool
+	}{
+		"buffered":       {},
+		"O_DIRECT":       {open: unix.O_DIRECT, later: unix.O_DIRECT, stays: true},
+		"O_DIRECT later": {later: unix.O_DIRECT, stays: true},
+		"O_DIRECT first": {open: unix.O_DIRECT},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDisk(t)
+			path := filepath.Join(d.Data(), "log")
+			must(t, writeSynced(path, "old"))
+			f, err := os.OpenFile(path, os.O_WRONLY|c.open, 0)
+			must(t, err)
+			_, err = unix.FcntlInt(f.Fd(), unix.F_SETFL, c.later)
+			must(t, err)
+			_, err = f.Write(page())
+			must(t, err)
+			d.Fail(cluster.DiskFault{Broken: true})
+			if err := f.Sync(); !errors.Is(err, unix.EIO) {
+				t.Errorf("got %v, want %v", err, unix.EIO)
+			}
+			d.Fail(cluster.DiskFault{})
+			must(t, f.Sync(), f.Close())
+			losePower(t, d)
+			got, err := os.ReadFile(path)
+			if stays := string(got) != "old"; err != nil || stays != c.stays {
+				t.Errorf("the write has stayed: %t, want %t (%v)", stays, c.stays, err)
+			}
+		})
+	}
+}
+
 func TestLosePower_NamesFiles(t *testing.T) {
 	d := newDisk(t)
 	must(t, writeSynced(filepath.Join(d.Data(), "log"), "kept"),

@@ -36,7 +36,8 @@ func (d *Disk) refuses(needs need) syscall.Errno {
 }
 
 // sync executes an fsync. If it fails, the next one does not save the same data, as on Linux: the
-// kernel forgets which of them never reached the disk.
+// kernel forgets which of them never reached the disk. Direct writes are already in the cache of the
+// device, so the next fsync does save them.
 func (d *Disk) sync(ctx context.Context, n *node, f fusefs.FileHandle) syscall.Errno {
 	errno := d.call(ctx, cluster.CallFsync, n.Path(nil), "", func() syscall.Errno {
 		time.Sleep(d.fault.Load().Slow)
@@ -49,7 +50,9 @@ func (d *Disk) sync(ctx context.Context, n *node, f fusefs.FileHandle) syscall.E
 	if errno == syscall.EIO {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		delete(d.dirty, n.StableAttr().Ino)
+		if ino := n.StableAttr().Ino; d.dirty[ino] != nil && !d.dirty[ino].direct {
+			delete(d.dirty, ino)
+		}
 	}
 	return errno
 }

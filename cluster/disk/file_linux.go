@@ -53,7 +53,7 @@ func (f *file) Writev(ctx context.Context, data [][]byte, offset int64) (written
 // fill executes do, which writes data. That is no call of a program if the kernel writes a mapped
 // page back.
 func (f *file) fill(ctx context.Context, offset int64, size int, do func() syscall.Errno) syscall.Errno {
-	write := func() syscall.Errno { return f.write(uint64(offset), size, true, do) }
+	write := func() syscall.Errno { return f.write(ctx, uint64(offset), size, true, do) }
 	if caller, _ := fuse.FromContext(ctx); caller == nil || caller.Pid == 0 {
 		return write()
 	}
@@ -67,7 +67,7 @@ func (f *file) Allocate(ctx context.Context, offset, size uint64, mode uint32) s
 	if errno := f.Getattr(ctx, &before); errno != 0 {
 		return errno
 	}
-	errno := f.write(offset, int(size), zeroes, func() syscall.Errno {
+	errno := f.write(ctx, offset, int(size), zeroes, func() syscall.Errno {
 		return f.LoopbackFile.Allocate(ctx, offset, size, mode)
 	})
 	if d := f.node.disk; errno == 0 && f.Getattr(ctx, &now) == 0 {
@@ -82,11 +82,11 @@ func (f *file) Allocate(ctx context.Context, offset, size uint64, mode uint32) s
 
 // write executes do, which allocates a part of the file and may fill it. A full disk can change
 // what is there.
-func (f *file) write(offset uint64, size int, fills bool, do func() syscall.Errno) syscall.Errno {
+func (f *file) write(ctx context.Context, offset uint64, size int, fills bool, do func() syscall.Errno) syscall.Errno {
 	d, end := f.node.disk, offset+uint64(size)
 	if errno := d.refuses(space); errno != 0 {
 		var now fuse.AttrOut
-		if errno != syscall.ENOSPC || f.Getattr(context.Background(), &now) != 0 || end > now.Size {
+		if errno != syscall.ENOSPC || f.Getattr(ctx, &now) != 0 || end > now.Size {
 			return errno
 		}
 	}
@@ -99,6 +99,7 @@ func (f *file) write(offset uint64, size int, fills bool, do func() syscall.Errn
 	defer d.mu.Unlock()
 	if e := d.edit(f.node); fills {
 		e.mark(offset, end)
+		e.direct = e.direct || isDirect(ctx)
 	}
 	return errno
 }

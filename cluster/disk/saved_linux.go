@@ -24,6 +24,7 @@ const chunkSize = 16 << 10
 type edits struct {
 	chunks   map[uint64]struct{} // the parts that were written, by their number
 	shortest int64               // the least size that the file was cut to
+	direct   bool                // a write has bypassed the page cache
 
 	resized bool                // by a truncate or an fallocate
 	size    int64               // after the last of these

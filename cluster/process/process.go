@@ -100,7 +100,7 @@ func (r Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster,
 	for try := 1; ; try++ {
 		c, err := r.start(ctx, spec)
 		if err == nil {
-			spec.Log("%d nodes run, started in %v", len(spec.Nodes), time.Since(began).Round(time.Millisecond))
+			spec.Log("the nodes started in %v", time.Since(began).Round(time.Millisecond))
 			return c, nil
 		}
 		// Another program took a port between its reservation and the node's bind, so try other ports.
