@@ -136,8 +136,9 @@ func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
 }
 
 // lasting are the classes of SQLSTATE that no wait helps against: a wrong password, an unknown
-// database, and statements that are not allowed or not supported.
-var lasting = []string{"28", "3D", "42", "0A"}
+// database, and statements that are not allowed. "Not supported" (0A) is missing on purpose: it is
+// also the answer of a standby of PostgreSQL.
+var lasting = []string{"28", "3D", "42"}
 
 // Writes implements clients.Remover.
 func (d *Driver) Writes() string { return "the tables " + strings.Join(tableNames, ", ") }

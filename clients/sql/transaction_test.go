@@ -149,3 +149,26 @@ func TestSession_SetupAtReplica(t *testing.T) {
 		t.Errorf("error %v after the statements %q", err, got)
 	}
 }
+
+// standby refuses the first transaction that it gets, as a standby of PostgreSQL does.
+type standby struct{ server }
+
+func (s standby) Connector(Server) (driver.Connector, error) {
+	if len(*s.got) == 0 {
+		s.broken = "START-SERIALIZABLE-true"
+	}
+	return s.server, nil
+}
+
+func (standby) Refusal(err error) (state, message string, ok bool) { return "0A000", "", err != nil }
+
+// The first node need not be the primary.
+func TestSession_SetupAtStandby(t *testing.T) {
+	var got []string
+	s := session{New(standby{server{got: &got}}, "", "")}
+	err := s.Setup(t.Context(), []cluster.Node{{Cluster: nowhere{}}, {Cluster: nowhere{}}})
+	starts := slices.DeleteFunc(slices.Clone(got), func(s string) bool { return !strings.HasPrefix(s, "START") })
+	if err != nil || len(starts) != 2 || !slices.Contains(got, "CREATE") {
+		t.Errorf("error %v after the statements %q", err, got)
+	}
+}
