@@ -1,9 +1,11 @@
 package process
 
 import (
+	"cmp"
 	"os/exec"
 	"runtime"
 
+	"schism/cluster/internal/daemon"
 	"schism/internal/child"
 )
 
@@ -30,7 +32,11 @@ func (f forker) start(cmd *exec.Cmd, group int) error {
 	started := make(chan error)
 	f <- func() {
 		cmd.SysProcAttr = child.InGroup(group)
-		started <- cmd.Start()
+		err := cmd.Start()
+		if err == nil {
+			daemon.Adopt(cmd.Process.Pid, cmp.Or(group, cmd.Process.Pid))
+		}
+		started <- err
 	}
 	return <-started
 }

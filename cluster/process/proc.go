@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -23,6 +24,7 @@ type proc struct {
 
 	mu      sync.Mutex
 	expects bool // the caller expects the process to end, and will report it
+	killed  bool // all processes of the node have got SIGKILL
 }
 
 // stateOf translates the state letters of ps(1).
@@ -62,9 +64,11 @@ func (p *proc) expect(end bool) (alive bool) {
 func (p *proc) reap(then func()) (surprise bool) {
 	wallclock.AwaitExit(p.pid())
 	_ = p.cmd.Wait() // ProcessState says how it ended
-	// Children that it left behind still have its group id. No other process can get this id until
-	// they are gone.
-	_ = syscall.Kill(-p.pid(), syscall.SIGKILL)
+	p.mu.Lock()
+	if !p.killed {
+		_, _ = p.killAll() // it may have left no process behind
+	}
+	p.mu.Unlock()
 	then()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -72,41 +76,67 @@ func (p *proc) reap(then func()) (surprise bool) {
 	return !p.expects
 }
 
-// signal sends a signal to the node, and to all of its children that stayed in its group.
+// signal sends a signal to all processes of the node.
 func (p *proc) signal(s syscall.Signal) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.gone() {
 		return errors.New("it is not running")
 	}
-	return syscall.Kill(-p.pid(), s)
+	_, err := p.signalAll(s)
+	return err
 }
 
-// kill returns when the process is reaped, and its descendants have ended too. Some leave the
-// group, as those of PostgreSQL do. They would go on, and hold locks that the next start needs.
-func (p *proc) kill(ctx context.Context) error {
-	if !p.expect(true) {
-		return nil
-	}
-	var family []int
-	if p.signal(syscall.SIGSTOP) == nil { // its children stay its children while they are listed
-		family, _ = (&wallclock.Family{Root: p.pid()}).List() // only Linux lists them
-	}
-	for _, pid := range family {
-		if pid != p.pid() {
-			_ = syscall.Kill(pid, syscall.SIGKILL) // it may have ended
+// signalAll returns the node's other processes. Some leave its group, as those of PostgreSQL do,
+// and only Linux lists these. No other process can get the ID of the group while it has members.
+func (p *proc) signalAll(s syscall.Signal) (others []int, err error) {
+	err = syscall.Kill(-p.pid(), s)
+	for more := true; more; {
+		more = false
+		family, _ := (&wallclock.Family{Root: p.pid()}).List()
+		for _, pid := range family {
+			if pid == p.pid() || slices.Contains(others, pid) {
+				continue
+			}
+			others = append(others, pid)
+			// Until it stopped, it may have started another process.
+			more = syscall.Kill(pid, s) == nil && s == syscall.SIGSTOP || more
 		}
 	}
+	return others, err
+}
+
+// killAll stops the processes first, so that children stay with their parents while they are listed.
+func (p *proc) killAll() (others []int, err error) {
+	p.killed = true
+	others, _ = p.signalAll(syscall.SIGSTOP)
+	for _, pid := range others {
+		_ = syscall.Kill(pid, syscall.SIGKILL) // it may have ended
+	}
+	return others, syscall.Kill(-p.pid(), syscall.SIGKILL)
+}
+
+// kill returns when the process is reaped, and all others of the node have ended too. They could
+// hold locks that the next start needs.
+func (p *proc) kill(ctx context.Context) (err error) {
+	var others []int
+	p.mu.Lock()
+	if p.expects = true; !p.killed {
+		others, err = p.killAll()
+	}
+	p.mu.Unlock()
 	// Without a process, it has ended by itself and is just being reaped.
-	if err := p.signal(syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) && !p.gone() {
+	if err != nil && !errors.Is(err, syscall.ESRCH) && !p.gone() {
 		return err
 	}
-	select {
-	case <-p.exited:
-	case <-ctx.Done():
-		return fmt.Errorf("process %d did not end after SIGKILL: %w", p.pid(), ctx.Err())
+	if !p.gone() {
+		select {
+		case <-p.exited:
+		case <-ctx.Done():
+			return fmt.Errorf("process %d did not end after SIGKILL: %w", p.pid(), ctx.Err())
+		}
 	}
-	for _, pid := range family {
+	for _, pid := range others {
 		for holdsFiles(pid) {
 			if ctx.Err() != nil {
 				return fmt.Errorf("its child %d did not end after SIGKILL: %w", pid, ctx.Err())

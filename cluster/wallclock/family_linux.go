@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strconv"
 	"syscall"
+
+	"schism/cluster/internal/daemon"
 )
 
-// Family is a process with its descendants, and all others in its process group.
+// Family is a process with its descendants, all others in its process group, and their daemons.
 type Family struct {
 	Root      int
 	strangers map[int]bool // other processes; they never become members
@@ -31,6 +33,9 @@ func (f *Family) List() ([]int, error) {
 		if f.strangers[pid] {
 			strangers[pid] = true
 		} else if now, err := readStat(fmt.Sprintf("/proc/%d/stat", pid)); err == nil && !now.ended() {
+			if now.group != f.Root && daemon.Belongs(pid, f.Root) {
+				now.group = f.Root
+			}
 			fresh[pid] = now
 		}
 	}

@@ -2,7 +2,7 @@
 
 package wallclock
 
-// Family is a process with its descendants, and all others in its process group.
+// Family is a process with its descendants, all others in its process group, and their daemons.
 type Family struct{ Root int }
 
 // List returns an error.

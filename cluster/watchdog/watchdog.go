@@ -8,10 +8,13 @@ import (
 	"os/exec"
 	"sync"
 	"syscall"
+
+	"schism/cluster/internal/daemon"
 )
 
 // script reads lines "+ PID" and "- PID", which add and remove process groups. Its input ends when
-// schism is gone, for whatever reason. Then it kills all groups that are left.
+// schism is gone, for whatever reason. Then it kills all groups that are left, and the processes
+// with their marks. Its argument is the mark of the group 0.
 const script = `
 groups=
 while read -r op pid; do
@@ -22,7 +25,13 @@ while read -r op pid; do
 	   groups=$rest ;;
 	esac
 done
-for g in $groups; do kill -9 "-$g"; done 2>/dev/null
+for g in $groups; do
+	kill -9 "-$g"
+	for file in $(grep -ls "^Max file locks *$(($1 + g)) " /proc/[0-9]*/limits); do
+		pid=${file#/proc/}
+		kill -9 "${pid%/limits}"
+	done
+done 2>/dev/null
 `
 
 // Watchdog is a small shell that outlives schism, and then kills process groups. If the kernel
@@ -37,7 +46,7 @@ type Watchdog struct {
 
 // New starts a watchdog.
 func New() (*Watchdog, error) {
-	cmd := exec.Command("/bin/sh", "-c", script)
+	cmd := exec.Command("/bin/sh", "-c", script, "watchdog", fmt.Sprint(daemon.Mark(0)))
 	// In its own session it survives when schism's session ends.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	stdin, err := cmd.StdinPipe()

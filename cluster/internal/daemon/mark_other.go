@@ -1,0 +1,6 @@
+//go:build !linux
+
+package daemon
+
+// Adopt does nothing.
+func Adopt(pid, group int) {}
