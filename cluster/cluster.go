@@ -47,6 +47,9 @@ type Spec struct {
 	Report func(Incident)
 	// Log receives one line of progress at a time ("image schism/node:1a2b built in 0.9 s").
 	Log func(format string, args ...any)
+	// Prepared may be nil. Start calls it when it has built or pulled the images, so that this time
+	// does not count as the time that the system needs to start.
+	Prepared func()
 }
 
 // Incident is something that a runtime noticed by itself. It makes the verdict of a run unknown at

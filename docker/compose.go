@@ -57,6 +57,7 @@ func (c *Cluster) composeUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	c.spec.Prepared()
 	for _, key := range c.spec.Program.Compose.NetworkNames() {
 		if err := c.createComposeNetwork(ctx, key); err != nil {
 			return err

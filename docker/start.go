@@ -42,6 +42,9 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 	if spec.Report == nil {
 		spec.Report = func(cluster.Incident) {}
 	}
+	if spec.Prepared == nil {
+		spec.Prepared = func() {}
+	}
 	if !validRun().MatchString(spec.Run) {
 		return nil, fmt.Errorf("docker: invalid run name %q: want 1 to 40 characters of a-z, 0-9 and -", spec.Run)
 	}
@@ -91,6 +94,7 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	c.spec.Prepared()
 	// Not before the images, which may take long: see startTime.
 	err = c.createNetwork(ctx, c.name(""), network.CreateOptions{Driver: "bridge"})
 	if err != nil {

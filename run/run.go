@@ -245,8 +245,9 @@ func (r *run) start(ctx context.Context) error {
 		Run: r.id, Nodes: r.s.Nodes(), Services: layout.Services, Dir: dir, Keep: r.o.Keep,
 		Program: program, FaultyDisks: r.s.Nemesis.OnDisk(), DataAt: layout.Holding(r.s.Nodes()),
 		Spares: layout.Spares, Upgrades: r.s.Upgrades(r.o.Binary),
-		Report: r.journal.incident,
-		Log:    r.log.Printf,
+		Report:   r.journal.incident,
+		Log:      r.log.Printf,
+		Prepared: func() { r.began = time.Now() },
 	}
 	if r.o.Start != nil {
 		r.cluster, err = r.o.Start(ctx, r.runtime, spec)

@@ -49,6 +49,24 @@ func TestScenarios(t *testing.T) {
 	})
 }
 
+// Many waits follow the time that the cluster needed to start. An image is built only once.
+func TestRun_StartupWithoutBuild(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o, took := inMemory(t), time.Duration(0)
+		o.Start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+			time.Sleep(time.Hour)
+			spec.Prepared()
+			time.Sleep(time.Minute)
+			return memory.Start(ctx, on, spec)
+		}
+		o.Started = func(d time.Duration) time.Duration { took = d; return d }
+		mustRun(t.Context(), t, cutLeader(t), o)
+		if took.Truncate(time.Minute) != time.Minute {
+			t.Errorf("the start took %v, want a minute", took)
+		}
+	})
+}
+
 // A defect is found and named. Without the defect, or without the fault, the same run is valid.
 // Check returns the same result as Run.
 func TestRun_DefectsAndControls(t *testing.T) {
