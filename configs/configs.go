@@ -6,6 +6,7 @@ import (
 	"embed"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -17,13 +18,13 @@ func Read(path string) ([]byte, error) { return files.ReadFile(strings.TrimPrefi
 
 const root = "configs/"
 
-// Findings returns the names of the folders in configs/findings. Each has a scenario.yaml.
-func Findings() []string {
-	folders, _ := fs.ReadDir(files, "findings") // it is embedded
-	names := make([]string, len(folders))
-	for i, f := range folders {
-		names[i] = f.Name()
+// Findings returns the names of the scenarios in configs/findings. A finding is NAME/scenario.yaml,
+// or SYSTEM/NAME.yaml if it shares its image with other findings.
+func Findings() (names []string) {
+	for _, s := range Find("findings") {
+		names = append(names, s.Name)
 	}
+	slices.Sort(names)
 	return names
 }
 

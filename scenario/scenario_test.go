@@ -11,7 +11,7 @@ import (
 func scenarioFiles(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("../configs/*/*.yaml")
-	findings, _ := filepath.Glob("../configs/findings/*/scenario.yaml") // the same error, if any
+	findings, _ := filepath.Glob("../configs/findings/*/*.yaml") // the same error, if any
 	if err != nil || len(files) == 0 || len(findings) == 0 {
 		t.Fatalf("%d scenarios and %d findings: %v", len(files), len(findings), err)
 	}

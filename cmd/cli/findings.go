@@ -16,8 +16,9 @@ import (
 func findingsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "findings",
-		Short: "List published anomalies of real databases, which schism can reproduce",
-		Long: `List published anomalies of real databases: what happens, and where it is described.
+		Short: "List anomalies of real databases that schism can reproduce",
+		Long: `List anomalies of real databases that others have published, or that schism has found.
+Each entry says what happens, and links to the report or to the source code.
 "schism findings run NAME" reproduces one.`,
 		Args: cobra.NoArgs, // so that a typo in "run" does not exit with 0
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -60,7 +61,7 @@ func findingsListed() (string, error) {
 // loadFinding returns the variants of a finding: first the one that finds the anomaly, then its
 // controls.
 func loadFinding(name string, set ...string) ([]*suite.Entry, error) {
-	return loadBuiltin(configs.Find("findings/" + name)[0], set...)
+	return loadBuiltin(configs.Find(name)[0], set...)
 }
 
 func findingsRunCommand() *cobra.Command {
@@ -68,7 +69,7 @@ func findingsRunCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [NAME...]",
 		Short: "Reproduce findings, each with its control",
-		Long: `Reproduce the given findings, or all of them. Each run must find the published anomaly.
+		Long: `Reproduce the given findings, or all of them. Each run must find its anomaly.
 Then the control runs: the same scenario without the cause, which must be valid.
 
 The exit status is that of "schism suite": 0 if all runs are as expected.`,

@@ -119,7 +119,7 @@ func (y *yardstick) showAll(ctx context.Context, bugs []*bug) error {
 	var failures []error
 	for _, b := range bugs {
 		for _, variant := range []string{"anomaly", "control"} {
-			cmd, dir, err := y.start(ctx, b.system, "run", b.name+".yaml", "--variant", variant, "--stop-on-anomaly")
+			cmd, dir, err := y.start(ctx, b.system, "run", b.scenario(), "--variant", variant, "--stop-on-anomaly")
 			if err != nil {
 				return err
 			}

@@ -31,6 +31,11 @@ func (s *system) prepare(ctx context.Context, into string) error {
 	if err := errors.Join(os.RemoveAll(into), os.CopyFS(into, os.DirFS(s.dir))); err != nil {
 		return err
 	}
+	if s.Findings != "" {
+		if err := os.CopyFS(into, os.DirFS(filepath.Join(s.dir, s.Findings))); err != nil {
+			return err
+		}
+	}
 	for name, p := range s.Programs {
 		path, err := p.provide(ctx, name, s.dir)
 		if err == nil {

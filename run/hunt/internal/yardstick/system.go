@@ -14,6 +14,7 @@ import (
 
 // system is a folder with a manifest. README.md describes the fields.
 type system struct {
+	Findings string // a second folder of the system, relative to the first
 	Debian   map[string]string
 	Programs map[string]program
 	Newer    []string // settings for the plain scenarios that an older schism may not know
@@ -23,16 +24,20 @@ type system struct {
 }
 
 type bug struct {
-	Aside bool
-	Plain string
-	Set   []string
-	Signs []sign
+	Aside   bool
+	Finding string
+	Plain   string
+	Set     []string
+	Signs   []sign
 
 	name   string
 	system *system
 }
 
 func (b *bug) String() string { return b.system.name + "/" + b.name }
+
+// scenario returns the file that shows the bug, in the prepared folder of its system.
+func (b *bug) scenario() string { return cmp.Or(b.Finding, b.name) + ".yaml" }
 
 func (b *bug) sharesHunt(other *bug) bool {
 	return b.system == other.system && b.Plain == other.Plain && slices.Equal(b.Set, other.Set)

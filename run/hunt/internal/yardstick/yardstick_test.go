@@ -233,8 +233,12 @@ func TestSystems(t *testing.T) {
 			return s
 		}
 		load(b.Plain, "", b.Set...)
-		load(b.name+".yaml", "control")
-		if s := load(b.name+".yaml", "anomaly"); s.Description == "" || s.Source == "" {
+		shown := b.scenario()
+		if b.Finding != "" {
+			shown = filepath.Join(b.system.Findings, shown)
+		}
+		load(shown, "control")
+		if s := load(shown, "anomaly"); s.Description == "" || s.Source == "" {
 			t.Errorf("%s needs a description and a source", b)
 		}
 		for _, s := range b.Signs {

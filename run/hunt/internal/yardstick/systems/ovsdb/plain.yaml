@@ -1,7 +1,7 @@
 name: ovsdb
 cluster:
   runtime: process
-  binary: ./node.sh
+  binary: ./image/node.sh
   ports: [client, peer]
   env: {COMPACT: "0"}
   files:
@@ -10,10 +10,10 @@ cluster:
       "kv":{"columns":{"k":{"type":"string"},"v":{"type":"string"} },"indexes":[["k"]]} } }
   command: >-
     {{.Host}} {{.Port "client"}} tcp:{{.Addr "peer"}} {{if not .Bootstraps}}{{list .Peers "tcp:{peer}" " "}}{{end}}
-  leader: ./ctl.sh leader
+  leader: ./image/ctl.sh leader
   members:
-    remove: ./ctl.sh kick tcp:{{.Member.Addr "peer"}}
-    list: ./ctl.sh list
+    remove: ./image/ctl.sh kick tcp:{{.Member.Addr "peer"}}
+    list: ./image/ctl.sh list
 vary: {cluster.env.COMPACT: ["0", "3"]}
 timeouts: {election: 1s}
 client: {exec: python3 -S client.py, operations: [read, write, cas, delete]}

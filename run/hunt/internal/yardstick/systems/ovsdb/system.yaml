@@ -1,7 +1,9 @@
+findings: ../../../../../../configs/findings/ovsdb
 debian: {openvswitch-common: 3.1.0}
-newer: ['cluster.maintenance={compact: ./ctl.sh compact}']
+newer: ['cluster.maintenance={compact: ./image/ctl.sh compact}']
 bugs:
   compact:
+    finding: ovsdb-compact
     signs:
       - {anomalies: [crashed-node], message: "(?i)segmentation fault|SIGSEGV", without: [any-disk]}
   twice:

@@ -6,7 +6,7 @@ description: >-
 source: https://github.com/openvswitch/ovs/blob/v3.1.0/ovsdb/trigger.c
 cluster:
   runtime: process
-  binary: ./node.sh
+  binary: ./image/node.sh
   nodes: 3
   ports: [client, peer]
   env: {COMPACT: "0"}
@@ -16,10 +16,10 @@ cluster:
       "kv":{"columns":{"k":{"type":"string"},"v":{"type":"string"} },"indexes":[["k"]]} } }
   command: >-
     {{.Host}} {{.Port "client"}} tcp:{{.Addr "peer"}} {{if not .Bootstraps}}{{list .Peers "tcp:{peer}" " "}}{{end}}
-  leader: ./ctl.sh leader
+  leader: ./image/ctl.sh leader
   members:
-    remove: ./ctl.sh kick tcp:{{.Member.Addr "peer"}}
-    list: ./ctl.sh list
+    remove: ./image/ctl.sh kick tcp:{{.Member.Addr "peer"}}
+    list: ./image/ctl.sh list
 timeouts: {election: 1s}
 client: {exec: python3 -S client.py, operations: [read, write, cas, delete]}
 workload: {name: register, rate: 100/s, keys: 1, mix: {read: 1, write: 1}, duration: 10m, timeout: 10s, stop: after-faults}

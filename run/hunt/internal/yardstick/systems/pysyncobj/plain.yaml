@@ -1,7 +1,7 @@
 name: pysyncobj
 cluster:
   runtime: process
-  binary: ./server.py
+  binary: ./image/server.py
   ports: [client, peer]
   command: --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}} --compact 200
   leader: {http: GET /status, value: .leader}

@@ -5,10 +5,12 @@ description: >-
   control takes no snapshots.
 source: https://github.com/bakwc/PySyncObj/blob/0.3.11/pysyncobj/syncobj.py
 cluster:
-  runtime: process
-  binary: ./server.py
+  runtime: docker
+  build: ./image
+  name: PySyncObj
+  version: 0.3.11
   nodes: 3
-  ports: [client, peer]
+  ports: {client: 8000, peer: 4321}
   command: --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}} --compact 20
   leader: {http: GET /status, value: .leader}
 client:

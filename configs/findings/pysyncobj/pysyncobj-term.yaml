@@ -4,10 +4,12 @@ description: >-
   which overwrites what they had committed. The control has the partition, but no kill.
 source: https://github.com/bakwc/PySyncObj/issues/201
 cluster:
-  runtime: process
-  binary: ./server.py
+  runtime: docker
+  build: ./image
+  name: PySyncObj
+  version: 0.3.11
   nodes: 3
-  ports: [client, peer]
+  ports: {client: 8000, peer: 4321}
   command: --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}}
   leader: {http: GET /status, value: .leader}
 client:
@@ -36,7 +38,7 @@ variants:
           - {until: recovered, within: 20s}
     expect:
       verdict: invalid
-      allow: [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable]
+      allow: [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable, crashed-node]
   control:
     nemesis:
       - at: 1s

@@ -4,11 +4,13 @@ description: >-
   still joins its cluster. The control never sends that command.
 source: https://github.com/openvswitch/ovs/blob/v3.1.0/ovsdb/ovsdb-server.c
 cluster:
-  runtime: process
-  binary: ./node.sh
+  runtime: docker
+  build: ./image
+  name: ovsdb-server
+  version: 3.1.0
   nodes: 3
   spares: 1
-  ports: [client, peer]
+  ports: {client: 6641, peer: 6643}
   env: {COMPACT: "3"}
   files:
     kv.ovsschema: >-
@@ -16,10 +18,10 @@ cluster:
       "kv":{"columns":{"k":{"type":"string"},"v":{"type":"string"} },"indexes":[["k"]]} } }
   command: >-
     {{.Host}} {{.Port "client"}} tcp:{{.Addr "peer"}} {{if not .Bootstraps}}{{list .Peers "tcp:{peer}" " "}}{{end}}
-  leader: ./ctl.sh leader
+  leader: sh /ctl.sh leader
   members:
-    remove: ./ctl.sh kick tcp:{{.Member.Addr "peer"}}
-    list: ./ctl.sh list
+    remove: sh /ctl.sh kick tcp:{{.Member.Addr "peer"}}
+    list: sh /ctl.sh list
 timeouts: {election: 1s}
 client: {exec: python3 -S client.py, operations: [read, write, cas, delete]}
 workload: {name: register, clients: 4, rate: 20/s, duration: 2m, stop: after-faults}
