@@ -24,7 +24,8 @@
 //   - The workloads of a client program, unless the scenario names them: it sends each workload
 //     once, and leaves out those that get errors (client.go).
 //   - The failover time after a kill and after a cut, which is the gap in the writes. If no node
-//     takes over within 20 s of the kill, no later run waits for an election (leadership.go).
+//     takes over within 20 s of the kill or 60 s of the cut, no later run waits for an election
+//     (leadership.go).
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
 //     25 to 150 operations a second. The shortest time-out is eight latencies, and at least 500 ms.
 //   - The times until the first write, a start and a recovery. Later runs wait a multiple of these.

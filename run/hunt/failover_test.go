@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/cluster/process"
+	"schism/history"
 	"schism/nemesis"
 	"schism/run/hunt/internal/draw"
 	"schism/run/internal/memory"
@@ -55,5 +56,33 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 				t.Errorf("later runs have the steps\n%s", later)
 			}
 		})
+	}
+}
+
+// A lease of 30 s outlasts the kill, but not the cut. Either run can end first.
+func TestLeadership_SlowFailover(t *testing.T) {
+	const lease = 30 * time.Second
+	struck := true
+	run := func(fault string, lasts time.Duration, writes ...history.Operation) *history.History {
+		return &history.History{Faults: []history.FaultLife{{F: fault, End: lasts, Bit: &struck}}, Operations: writes}
+	}
+	write := func(at time.Duration) history.Operation {
+		return history.Operation{F: history.Write, Outcome: history.OK, CallTime: at, ReturnTime: at}
+	}
+	kill, cut := run("kill", draw.LongestFailover), run("partition", lease, write(lease))
+	for name, c := range map[string]struct {
+		first, second *history.History
+		want          time.Duration
+	}{
+		"kill first":                {kill, cut, lease},
+		"cut first":                 {cut, kill, lease},
+		"no failover":               {kill, run("partition", time.Minute), 0},
+		"the cut missed the leader": {kill, run("partition", time.Second, write(time.Second)), 0},
+	} {
+		var l leadership
+		l.learn(c.first, false)
+		if said := l.learn(c.second, false); !l.Known || !l.Leads || l.Failover != c.want {
+			t.Errorf("%s: %+v, want the failover %v: %s", name, l, c.want, said)
+		}
 	}
 }

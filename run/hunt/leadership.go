@@ -28,6 +28,9 @@ func (l *leadership) learn(h *history.History, retries bool) string {
 			gaps = append(gaps, gap)
 		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover && (killed || !l.Known) {
 			l.Known, l.Leads, l.Failover = true, true, 0
+			if l.lateFailover() {
+				return fmt.Sprintf("a failover takes longer than %v; later runs assume %v", draw.LongestFailover, l.Failover)
+			}
 			return "no node takes over from the leader, so later runs do not wait for that"
 		}
 	}
@@ -37,6 +40,7 @@ func (l *leadership) learn(h *history.History, retries bool) string {
 	gap, how := median(gaps).Round(10*time.Millisecond), "killed"
 	if !killed {
 		l.AfterCut, how = gap, "cut off"
+		l.lateFailover()
 	}
 	if killed || !l.Known {
 		l.Known, l.Leads, l.Failover = true, gap >= leastFailover, 0
@@ -46,6 +50,16 @@ func (l *leadership) learn(h *history.History, retries bool) string {
 		l.Failover, l.Forwards = gap, !retries && forwards(h)
 	}
 	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that", gap, how)
+}
+
+// lateFailover corrects the lesson that no node takes over, if the kill was only too short. A
+// system with a lease notices a dead leader as late as a silent one, and the cut waits longer.
+func (l *leadership) lateFailover() bool {
+	late := l.Known && l.Leads && l.Failover == 0 && l.AfterCut >= draw.LongestFailover/2
+	if late {
+		l.Failover = l.AfterCut
+	}
+	return late
 }
 
 // forwards reports whether nearly all of the last writes were served. All nodes are back then.

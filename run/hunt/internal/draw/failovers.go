@@ -37,7 +37,7 @@ func (e *episode) failovers() (all steps) {
 	}
 	rounds, within := 3, max(LongestFailover, 4*e.beat)
 	if kinds[i] != "kill" {
-		rounds, within = 2, 2*within
+		rounds, within = 2, 3*within
 	}
 	for range rounds {
 		all = join(all, during(e.fault(isolating(kinds[i]), nemesis.Leader),
