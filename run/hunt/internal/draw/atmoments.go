@@ -134,7 +134,11 @@ func (e *episode) cause(m Moment) (census.Cause, step) {
 			continue
 		}
 		name, nodes, _ := strings.Cut(c.Fault, ":")
-		if kind, _ := nemesis.Find(name); kind.Traits.Includes != "" && !e.can(name) {
+		kind, _ := nemesis.Find(name)
+		if kind.Form.Class == nemesis.StopsNodes && c.Lasted == 0 && len(e.base.Nodes()) == 1 {
+			continue // no node would run during the wait
+		}
+		if kind.Traits.Includes != "" && !e.can(name) {
 			name = kind.Traits.Includes
 		}
 		if name == "kill" && c.Lasted == 0 && e.can("pause") && e.chance(50) { // that node keeps its role
@@ -169,6 +173,8 @@ func Provokers(causes []census.Cause) (all []census.Cause) {
 		}
 		switch {
 		case stops && c.Lasted == 0 && (kind.Traits.MayExit || nodes == " all"):
+			continue
+		case !stops && kind.Traits.Like == "broken-disk": // a report of that error would never come
 			continue
 		case kind.Traits.Like == "kill":
 			c.Fault, c.Lasted = "kill: one", 100*time.Millisecond
