@@ -21,7 +21,7 @@ const (
 
 // ErrUnsupported is in the error of a node that lacks what a driver needs. SetUp gives up at once
 // if all nodes do.
-var ErrUnsupported = errors.New("this driver does not fit the system")
+var ErrUnsupported = errors.New("this driver does not support the system")
 
 // SetUp prepares a system through the first node that accepts it. setup returns again if the error
 // may pass.

@@ -163,7 +163,7 @@ func (c *Cluster) createComposeNetwork(ctx context.Context, key string) error {
 				"that stack, or remove the addresses and the subnet from the compose file", err, key, name)
 		}
 	}
-	c.spec.Log("another stack uses the subnet of the network %s, so this run has another one", key)
+	c.spec.Log("another stack uses the subnet of the network %s, so this run uses another subnet", key)
 	options.IPAM = nil
 	return c.createNetwork(ctx, c.name(key), options)
 }

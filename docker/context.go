@@ -50,7 +50,7 @@ func chosenEngine() (choice, error) {
 	}
 	chosen, err := readContext(filepath.Join(folder, "contexts"), name)
 	if err != nil {
-		return choice{}, fmt.Errorf("the docker context %s cannot be used: %w; choose another one with `docker context use`",
+		return choice{}, fmt.Errorf("the docker context %s cannot be used: %w; change it with `docker context use`",
 			name, err)
 	}
 	chosen.context, chosen.options = name, append(chosen.options, client.WithVersionFromEnv())

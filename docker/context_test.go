@@ -60,7 +60,7 @@ func TestNew_Context(t *testing.T) {
 		{current: "locked", want: locked + " (docker context locked)"},
 		{current: "trusting", want: locked + " (docker context trusting)"},
 		{current: "gone", context: "gone", host: open, want: open + " (DOCKER_HOST)"},
-		{current: "gone", want: "the docker context gone cannot be used: it does not exist; choose another one"},
+		{current: "gone", want: "the docker context gone cannot be used: it does not exist; change it with"},
 		{current: "far", want: "no Docker engine answers at ssh://me@far (docker context far)"},
 		{current: "empty", want: "names no engine"},
 		{current: "odd", want: "the docker context odd names no usable engine"},

@@ -148,7 +148,7 @@ func (r *Runtime) cure(err error) string {
 	case strings.Contains(err.Error(), "permission denied"):
 		return "run `sudo usermod -aG docker $USER` and log in again"
 	case r.context != "":
-		return "start it, or choose another one with `docker context use`"
+		return "start it, or choose another context with `docker context use`"
 	}
 	return "start one, or set DOCKER_HOST to its address"
 }

@@ -69,8 +69,8 @@ func CheckStatic(program string) error {
 	case runtime.GOOS != "linux":
 		return fmt.Errorf("pods need schism for Linux: %w", errNoProgram)
 	}
-	return errors.New("this schism needs shared libraries, which pods lack, and it cannot compile another one without " +
-		"Go and its own source code; install it with `CGO_ENABLED=0 go install ./cmd/schism`")
+	return errors.New("this schism needs shared libraries, which pods lack, and it cannot compile a static binary " +
+		"without Go and its own source code; install it with `CGO_ENABLED=0 go install ./cmd/schism`")
 }
 
 func isStatic(program string) bool {

@@ -1,8 +1,3 @@
-// Package history records and reads what happened in a run. Every operation and every fault is an
-// Event, in one append-only file. The verdict depends on this file alone.
-//
-// Clients and faults only write to it, and checkers only read it, so neither side depends on the
-// other.
 package history
 
 import (

@@ -1,9 +1,3 @@
-// Package kubernetes runs a cluster as pods. It runs in a pod itself: clients and faults are then
-// as near to the nodes as these are to each other, and the network of one person does not matter.
-//
-// Each machine with a node has an agent pod. It is privileged and sees all processes of the
-// machine, so the pods of the nodes need no privileges and do not change. For each node, schism
-// runs a net agent there (package netagent), which enters the network of the node's pod.
 package kubernetes
 
 import (

@@ -170,7 +170,7 @@ func (w *watch) apply(ctx context.Context, s Strike) error {
 func (w *watch) prove(s Strike, seen string) (bites bool, proof string) {
 	switch {
 	case w.lapsed:
-		return false, seen + ", but not " + w.saw + ": the disk had let the call go on"
+		return false, seen + ", but not " + w.saw + ": the disk had already released the call"
 	case w.holdsFor(s):
 		return true, seen + "; the disk stood still " + w.saw
 	case w.moment.call() != "":

@@ -171,7 +171,7 @@ func selectorTopics() []Topic {
 		{Group: "selectors", Name: history.Clients, About: "all clients, at one end of a cut or delay: clients->leader",
 			More: clientLinks},
 		{Group: "selectors", Name: nemesis.NodesOf,
-			About: "the same nodes as an earlier step, which has name: NAME; those of `rest` do not count"},
+			About: "the same nodes as an earlier step, which has name: NAME; its `rest` does not count"},
 	}
 	for _, s := range nemesis.Selectors() {
 		topics = append(topics, Topic{Group: "selectors", Name: string(s.Name), About: s.About})

@@ -71,7 +71,7 @@ func checkMembers(s *Scenario, d *strictyaml.Document) {
 	case external && c.spares.names == nil:
 		d.Errorf("write spares: [db4], with services of the compose file", at, "the spares need names")
 	case !external && c.spares.names != nil:
-		d.Errorf("write spares: 1", at, "the spares have the names that follow those of the nodes")
+		d.Errorf("write spares: 1", at, "spares are named automatically, after the last node")
 	case c.spares.count < 0 || len(s.Nodes()) > MaxNodes:
 		d.Errorf(fmt.Sprintf("with the nodes, up to %d", MaxNodes), at, "a cluster with %d spares", c.spares.count)
 	case len(s.Layout().Founders(s.Nodes()).Nodes) == 0:

@@ -64,6 +64,6 @@ func (t *Timeouts) check(d *strictyaml.Document) {
 	}
 	if t.Slowest > 0 && t.Slowest < t.Election {
 		d.Errorf("raise it, or leave it out", []any{&t.Slowest},
-			"the slowest time-out is shorter than that of elections, %v", t.Election)
+			"the slowest time-out is shorter than the election time-out, %v", t.Election)
 	}
 }

@@ -34,4 +34,7 @@
 //
 // objects/ordersearch.go searches counters, queues and groups of registers. It first tries the
 // order in which no unanswered change took effect. Porcupine begins at the other end.
+//
+// On small keys that were decided without a search, Porcupine gives a second opinion. If the two
+// differ, the key is unknown.
 package engine

@@ -1,7 +1,3 @@
-// Package liveness measures how well a system served its clients during faults: times without a
-// success, leaders and their terms. It uses the roles that the observer recorded, which no safety
-// check reads. No system promises a certain speed in general, so it reports an anomaly only if the
-// scenario states a limit, or how long a failover takes.
 package liveness
 
 import (

@@ -1,6 +1,3 @@
-// Package report draws a run as one HTML page: the verdict, how it happened, and whether the test
-// was meaningful. The page needs no network and no other file. It claims only what the history and
-// the result prove.
 package report
 
 import (

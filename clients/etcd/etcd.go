@@ -1,6 +1,3 @@
-// Package etcd is the driver of etcd. It uses the JSON gateway that every member has, so that one
-// operation is one HTTP request to one member: etcd's own client library retries and changes
-// members.
 package etcd
 
 import (

@@ -1,6 +1,3 @@
-// Package exec is the driver for clients in any language. Each client is a program that schism
-// starts. It gets operations as lines of JSON on its standard input, and answers them on its
-// standard output. docs/clients.md describes the protocol.
 package exec
 
 import (

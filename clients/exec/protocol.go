@@ -154,7 +154,7 @@ func (r reply) transaction(op workload.Op, w *words) (history.Value, error) {
 	}
 	for i, a := range answered {
 		if a.Kind != asked[i].Kind || a.Register != asked[i].Register || a.Bare {
-			return nil, fmt.Errorf("part %d of the answer is another one than that of the transaction", i+1)
+			return nil, fmt.Errorf("part %d of the answer does not match the transaction", i+1)
 		}
 		if a.Kind != history.Reads {
 			continue // what it wrote is known

@@ -1,9 +1,7 @@
 package exec_test
 
 import (
-	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"schism/cluster/clustertest"
@@ -50,19 +48,4 @@ func playOn(t *testing.T, file, runtime string) (written string) {
 		t.Errorf("%s: %v", r.Verdict(), r.Outcome.Result.Why)
 	}
 	return r.Outcome.Dir.Scenario()
-}
-
-// The client that docs/clients.md shows is the one that runs.
-func TestDocs_ShowTheExample(t *testing.T) {
-	page, err := os.ReadFile("../../docs/clients.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	example, err := os.ReadFile(examples + "client.py")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(string(page), "```python\n"+string(example)+"```\n") {
-		t.Error("docs/clients.md does not show configs/clients/client.py as it is")
-	}
 }

@@ -1,5 +1,3 @@
-// Package nats is the driver of NATS JetStream. All keys share one stream, and each key is a
-// subject of it. One operation is one attempt through one server.
 package nats
 
 import (

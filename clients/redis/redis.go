@@ -1,4 +1,3 @@
-// Package redis is the driver of Redis. One operation is one attempt at one server.
 package redis
 
 import (

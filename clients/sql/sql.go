@@ -1,6 +1,3 @@
-// Package sql is what the drivers of SQL databases have in common: the tables, the statement for
-// each operation, and which errors are definite. A Dialect is what differs. Each operation is one
-// transaction on one connection, and nothing is tried twice.
 package sql
 
 import (

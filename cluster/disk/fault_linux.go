@@ -36,8 +36,8 @@ func (d *Disk) refuses(needs need) syscall.Errno {
 }
 
 // sync executes an fsync. If it fails, the next one does not save the same data, as on Linux: the
-// kernel forgets which of them never reached the disk. Direct writes are already in the cache of the
-// device, so the next fsync does save them.
+// kernel forgets which of them never reached the disk. Direct writes are already in the cache of
+// the device, so the next fsync does save them.
 func (d *Disk) sync(ctx context.Context, n *node, f fusefs.FileHandle) syscall.Errno {
 	errno := d.call(ctx, cluster.CallFsync, n.Path(nil), "", func() syscall.Errno {
 		time.Sleep(d.fault.Load().Slow)

@@ -106,7 +106,7 @@ func (p *proc) signalAll(s syscall.Signal) (others []int, err error) {
 	return others, err
 }
 
-// killAll stops the processes first, so that children stay with their parents while they are listed.
+// killAll stops the processes first, so that children keep their parents while they are listed.
 func (p *proc) killAll() (others []int, err error) {
 	p.killed = true
 	others, _ = p.signalAll(syscall.SIGSTOP)

@@ -71,7 +71,7 @@ func (c *running) unused(lasted time.Duration) string {
 	}
 	if c.spaces != nil {
 		if c.spaces.Unused() {
-			return "no node has ever sent a packet to another one"
+			return "no node has ever sent a packet to another node"
 		}
 		return ""
 	}

@@ -33,7 +33,7 @@ func (f *Family) List() ([]int, error) {
 		if f.strangers[pid] {
 			strangers[pid] = true
 		} else if now, err := readStat(fmt.Sprintf("/proc/%d/stat", pid)); err == nil && !now.ended() {
-			if now.group != f.Root && daemon.Belongs(pid, f.Root) {
+			if now.group != 0 && now.group != f.Root && daemon.Belongs(pid, f.Root) { // 0: a thread of the kernel
 				now.group = f.Root
 			}
 			fresh[pid] = now

@@ -38,11 +38,11 @@ func bareHelp() string {
 	var b strings.Builder
 	b.WriteString("\n\nModels:\n")
 	for _, m := range judge.Models() {
-		fmt.Fprintf(&b, "  %-14s %s\n", m.Name, m.About)
+		fmt.Fprintf(&b, "  %-15s %s\n", m.Name, m.About)
 	}
 	b.WriteString("\nFormats:\n")
 	for _, f := range importers.Formats() {
-		fmt.Fprintf(&b, "  %-14s %s\n", f.Name, f.About)
+		fmt.Fprintf(&b, "  %-15s %s\n", f.Name, f.About)
 	}
 	if models := judge.LeveledModels(); len(models) > 0 {
 		fmt.Fprintf(&b, "\nIsolation levels, for the models %s:\n", strings.Join(models, ", "))

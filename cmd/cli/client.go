@@ -97,7 +97,7 @@ Exit status: 0 if every answer was right, 1 if not. docs/clients.md describes th
 		},
 	}
 	cmd.Flags().StringVar(&name, "workload", "register", "the workload whose operations are sent")
-	cmd.Flags().StringSliceVar(&operations, "operations", nil, "those that the program has, if not all: read,write")
+	cmd.Flags().StringSliceVar(&operations, "operations", nil, "the program's operations, if not all: read,write")
 	cmd.Flags().StringVar(&address, "addr", "", "host:port of a node that serves clients")
 	cmd.Flags().DurationVar(&timeout, "timeout", 10*time.Second, "how long to wait for each answer")
 	cmd.Flags().StringVar(&f.options.Runtime, "runtime", "",

@@ -70,7 +70,7 @@ Meanwhile, it spends at least half of its time on the search for other causes.`,
 	flags.StringSliceVar(&f.state.Only, "only", nil, "use only these recipes: comeback,torn-writes")
 	flags.StringVar(&f.recipes, "recipes", "", recipesUse)
 	flags.StringSliceVar(&f.state.With, "with", nil, "faults to add, which few systems promise to survive: corrupt")
-	flags.StringSliceVar(&f.state.Ignore, "ignore", nil, "anomalies that you know, and that are no findings: stale-read")
+	flags.StringSliceVar(&f.state.Ignore, "ignore", nil, "anomalies that make no findings, such as stale-read")
 	flags.IntVar(&f.options.Jobs, "jobs", 0,
 		"how many scenarios run at the same time (default: 1 to 12 per CPU with child processes, else 1 per CPU)")
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,
@@ -79,7 +79,7 @@ Meanwhile, it spends at least half of its time on the search for other causes.`,
 	flags.StringVar(&f.resume, "resume", "", "continue the interrupted hunt in this directory")
 	flags.StringVar(&f.out, "out", "", huntOutUse)
 	flags.StringVar(&f.shard, "shard", "", "do one part of the search, such as 3/20; \"schism merge\" joins the parts")
-	flags.IntVar(&f.workers, "workers", 0, "hunt in so many pods of the Kubernetes cluster that --context names")
+	flags.IntVar(&f.workers, "workers", 0, "hunt in this number of pods of the Kubernetes cluster that --context names")
 	flags.StringVar(&f.known, "known", "", "a folder of known findings, which run first and do not count as new")
 	f.add(cmd)
 	for _, name := range []string{"shard", "runtime", "resume"} {
@@ -181,7 +181,7 @@ func (f *huntFlags) begin(cmd *cobra.Command, args []string) (*hunt.State, error
 		for _, name := range []string{"runtime", "context", "store", "seed", "set", "variant", "with", "without", "only",
 			"recipes", "out", "shard", "known"} {
 			if cmd.Flags().Changed(name) {
-				return nil, fmt.Errorf("a hunt goes on as it began, so --resume cannot change --%s: "+
+				return nil, fmt.Errorf("a hunt keeps its settings, so --resume cannot change --%s: "+
 					"leave that out, or start a new hunt", name)
 			}
 		}

@@ -61,7 +61,7 @@ func (f *huntResults) conclude(cmd *cobra.Command, state *hunt.State, dir string
 	case err != nil:
 		return err
 	case cmd.Context().Err() != nil:
-		return fmt.Errorf("interrupted; `schism hunt --resume %s` goes on", dir)
+		return fmt.Errorf("interrupted; continue with `schism hunt --resume %s`", dir)
 	}
 	return exitWith(state.ExitStatus())
 }

@@ -16,8 +16,8 @@ func mergeCommand() *cobra.Command {
 		Use:   "merge DIR...",
 		Short: "Merge the shards of a hunt into one hunt",
 		Long: `Merge the hunts in these folders, and below them, into one: a finding for each cause with
-its best scenario, the sums of the accounts, and one page. "schism hunt --resume" goes on
-with it. The shards stay as they are.
+its best scenario, the sums of the accounts, and one page. "schism hunt --resume"
+continues it. The shards stay as they are.
 
 The exit status is that of a hunt. Without a new finding, it is 2 if a shard is missing, was
 cut short, or had another scenario or binary.`,

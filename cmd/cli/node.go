@@ -16,7 +16,7 @@ func nodeCommand() *cobra.Command {
 itself; use this command to try the store by hand.
 
 A new cluster consists of the nodes in --peers. To add a node later, send a request to
-the control port of the leader (POST /v1/membership, see docs/control.md). The response
+the control port of the leader (POST /v1/membership, see targetnode/control). The response
 has a number. Start the new node with --join NUMBER and the same --peers as the others.`,
 		Example: "  schism node --name n1 --peers n1=127.0.0.1:7101 --listen-peer 127.0.0.1:7101 \\\n" +
 			"    --listen-client 127.0.0.1:7001 --data /tmp/n1",

@@ -27,4 +27,37 @@
 //     before them. If that has none, they are refused, because they may be the rest of its value.
 //   - The size of the text is known before any of it is kept, unless it comes uncompressed from a
 //     pipe.
+//
+// Without :process, the operations must not overlap. With only completions, as in Elle's examples,
+// any two may have overlapped. The checks of sessions refuse such histories. Only processes, times
+// and indexes may be spelled 7.0, 7e0 or "7".
+//
+// # Kafka
+//
+//   - A poll must continue where the last poll of its process ended. An :assign keeps the position
+//     in the keys that it names again. After a :subscribe there is no position.
+//   - The polls after the last :assign with :seek-to-beginning? are the final reads. A record is
+//     lost if they end with a poll that gets nothing, and none of them got it. It is also lost if
+//     no poll at all has it, although one has a later record.
+//   - An ok [[:poll]] got nothing. But Maelstrom writes its final polls so to history.edn, whatever
+//     they got. Records that this file never shows in a poll are listed as not judged. They make
+//     the verdict unknown unless the final consumers stopped early, as they do when they have
+//     caught up.
+//
+// # Porcupine
+//
+// Results show times only if they count from 1970, in milliseconds, microseconds or nanoseconds. If
+// one operation ends at the very time that another begins, they overlap, as in Porcupine. Results
+// name an operation by its index, from 0.
+//
+// # Reports of etcd
+//
+//   - A transaction counts as the puts, deletes and reads of the branch that it took. Without an
+//     answer, any change of either branch may have happened.
+//   - A range reads each key that it returned, and each key that it should have returned. With
+//     KeysOnly, a key counts as a read of the acknowledged put with its revision, if there is one.
+//   - A delete that found nothing is a read of nil. The end of a lease may delete the keys that had
+//     it.
+//   - A request with an unknown field is an error, unless that field is empty.
+//   - Results count the operations from 0, through the folders in the order of their names.
 package importers

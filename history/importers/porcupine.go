@@ -84,7 +84,7 @@ func fieldsOf(m *form, meaning func(name string) string) (map[string]*form, erro
 		case name == "" && !value.isZero():
 			return nil, failAt(key.at, "unknown field %s: if it does not matter for the verdict, leave it out", key.text)
 		case all[name] != nil:
-			return nil, failAt(key.at, "the field %s has the meaning of another one", key.text)
+			return nil, failAt(key.at, "the field %s has the same meaning as another field", key.text)
 		case name != "":
 			all[name] = value
 		}

@@ -28,7 +28,7 @@ func readSchism(in io.Reader, m Model) (*Import, error) {
 		m, known = modelNamed(h.Header.Model)
 		if !known {
 			return nil, fmt.Errorf("line 1: unknown model %q in the header: use the program that added this model, or "+
-				"name another one, such as --model cas-register", h.Header.Model)
+				"name another model, such as --model cas-register", h.Header.Model)
 		}
 	}
 	h.Header.Model = m.Name

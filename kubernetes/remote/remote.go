@@ -61,7 +61,7 @@ func (r Run) Do(ctx context.Context) error {
 			return err
 		}
 	}
-	fmt.Fprintf(r.Progress, "cluster %s, namespace %s; if this command ends early, the run goes on: schism fetch %s "+
+	fmt.Fprintf(r.Progress, "cluster %s, namespace %s; if this command ends early, the run continues: schism fetch %s "+
 		"--context %s\n", k.context, namespaceOf(r.ID), r.ID, k.context)
 	if err := r.send(ctx, k); err != nil {
 		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
@@ -191,7 +191,7 @@ func (k kubectl) follow(ctx context.Context, id string, out io.Writer) error {
 			return errDeleted
 		}
 		if time.Since(last) > patience {
-			return fmt.Errorf("%w; the run goes on: schism fetch %s --context %s",
+			return fmt.Errorf("%w; the run continues: schism fetch %s --context %s",
 				failed("kubectl logs", err, complaints.String()), id, k.context)
 		}
 		time.Sleep(time.Second)

@@ -64,7 +64,7 @@ func (h *hunt) tidy() error {
 	if size, err := sizeOf(h.o.Dir); err != nil || size <= h.o.MaxDisk {
 		return err
 	}
-	return fmt.Errorf("the findings in %s take more than --max-disk; go on with --resume and a larger limit", h.o.Dir)
+	return fmt.Errorf("the findings in %s take more than --max-disk; continue with --resume and a larger limit", h.o.Dir)
 }
 
 // kept returns the numbers of the runs that have a directory and are over, the oldest first.

@@ -81,7 +81,7 @@ func (h *hunt) recall() {
 	changed := !maps.Equal(l.Earlier.Binaries, h.state.Binaries) || len(h.state.Binaries) < 2
 	l.Turns = h.Continue(l.Turns, changed, h.state.Seed)
 	tried := slices.DeleteFunc(slices.Clone(l.Moments), func(m *moment) bool { return m.Tried == 0 })
-	h.o.Say("the hunt goes on from its memory, which has tried %d of %d moments; it measures the system again",
+	h.o.Say("the hunt continues from its memory, which has tried %d of %d moments; it measures the system again",
 		len(tried), len(l.Moments))
 }
 

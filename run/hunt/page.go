@@ -146,7 +146,7 @@ func (s *State) Advice() string {
 	if len(suspect) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d of the %d findings may have the cause of another one. Fix the others first, and hunt again.",
+	return fmt.Sprintf("%d of the %d findings may repeat another finding. Fix the others first, and hunt again.",
 		len(suspect), len(all))
 }
 
@@ -238,7 +238,7 @@ func (s *State) undecided() string {
 	if len(s.Undecided) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The hunt could not decide %s. Such a run may hide a bug: read its log, and those of its nodes.",
+	return fmt.Sprintf("The hunt could not decide %s. Such a run may hide a bug: read its log and the logs of its nodes.",
 		showRuns(s.Undecided))
 }
 

@@ -78,7 +78,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	}
 	if errors.Is(err, cluster.ErrNoVolume) && len(h.Faults()) > 0 {
 		if h.GiveUpDisks() {
-			h.o.Say("the hunt goes on without faults of disks, because a node has no volume in the compose file")
+			h.o.Say("the hunt leaves out disk faults, because a node has no volume in the compose file")
 		}
 		return nil, os.RemoveAll(h.runDir(n))
 	}

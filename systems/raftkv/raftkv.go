@@ -119,7 +119,7 @@ func (r *Store) Check(d *strictyaml.Document) {
 		d.Errorf("100ms to 10m, or leave it out", []any{&r.RegionLease, r}, "a region lease of %v", r.RegionLease)
 	}
 	if r.RegionHome != "" && r.RegionLease == 0 {
-		d.Errorf("region-lease: 2s", []any{&r.RegionHome, r}, "%s is to lead the region first, and there is no region lease",
+		d.Errorf("region-lease: 2s", []any{&r.RegionHome, r}, "region-home names %s, but there is no region lease",
 			r.RegionHome)
 	}
 	if r.ClockError < 0 || r.ClockError >= 1 {

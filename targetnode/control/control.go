@@ -1,9 +1,3 @@
-// Package control is a node's HTTP interface for tests. Through it, a test can trigger faults
-// inside the node: it arms failpoints, changes the node's clock, and controls its elections and the
-// membership of the cluster.
-//
-// The interface must not be open in production, because any client that reaches it can crash the
-// node.
 package control
 
 import (

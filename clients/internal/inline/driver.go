@@ -1,9 +1,3 @@
-// Package inline executes the requests that a scenario describes: those of clients, and those that
-// ask a node for the leader and its state. docs/clients.md has the syntax, and protocol.go the
-// table of their kinds.
-//
-// A description may be wrong, so an answer only counts as a result if the description says so. All
-// other answers leave the outcome unknown, and none is blamed on the system.
 package inline
 
 import (

@@ -251,7 +251,7 @@ func (n *Network) Started(node string) error { return n.ask(order{n.index(node),
 // Ended returns when clients of a node are refused.
 func (n *Network) Ended(node string) error { return n.ask(order{n.index(node), doClose}, new(bool)) }
 
-// Unused reports whether no node has ever sent a packet to another one.
+// Unused reports whether no node has ever sent a packet to another node.
 func (n *Network) Unused() bool {
 	for i := range n.built.Members {
 		var silent bool

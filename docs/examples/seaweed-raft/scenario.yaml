@@ -1,4 +1,4 @@
-# Two bugs of github.com/seaweedfs/raft v1.2.4 that lose acknowledged writes. README.md explains them.
+# Two bugs of github.com/seaweedfs/raft v1.2.4 that lose acknowledged writes. See README.md.
 name: seaweed-raft
 cluster:
   runtime: process

@@ -1,13 +1,3 @@
-// Package health decides whether a system is back: before a run, between its faults, and at its
-// end.
-//
-// It has three sources, from the weakest to the strongest:
-//
-//   - What the nodes say about themselves: the readiness check, and the observer's polls.
-//   - What they serve, compared with what they served before the first fault. See service.go, and
-//     probes.go for the requests that it sends itself at the end.
-//   - Whether a write succeeds that needs the node. A dead replica may still forward and redirect,
-//     so only this shows that it is back if the system does not report its position. See depend.go.
 package health
 
 import (

@@ -161,7 +161,7 @@ func (o *Observer) watchDisk(ctx context.Context) error {
 		before := hung
 		hung = o.Hang()
 		if before < longHang && hung >= longHang {
-			o.Log.Printf("! the disk of the run directory hangs; clients go on, the faults and the run last longer")
+			o.Log.Printf("! the disk of the run directory hangs; clients continue, and the faults and the run last longer")
 		}
 		if hung >= before {
 			return nil

@@ -221,7 +221,7 @@ func (w *writer) accept(sequences ...steps) (*scenario.Scenario, error) {
 			Steps: join(first, sequence)})
 	}
 	if nests && w.Flat {
-		return nil, unfit("it has a fault during another one")
+		return nil, unfit("it has nested faults")
 	}
 	if schedule.OnDisk() && len(w.diskKinds()) == 0 {
 		return nil, unfit("it needs disks that can fail")

@@ -29,4 +29,8 @@
 // (account.go).
 //
 // The golden files in testdata pin the first 64 runs on three systems.
+//
+// Only half of the runs with episodes have disks that can fail. A full or broken disk and a wrong
+// wall clock excuse a crash, so only the first run and every third have those faults. A run gets a
+// new cluster if a user's recipe has faults that hunts never draw, or an ask that names a key.
 package draw

@@ -1,0 +1,12 @@
+// Package kubernetes runs a cluster as pods. It runs in a pod itself: clients and faults are then
+// as near to the nodes as these are to each other, and the network of one person does not matter.
+//
+// Each machine with a node has an agent pod. It is privileged and sees all processes of the
+// machine, so the pods of the nodes need no privileges and do not change. For each node, schism
+// runs a net agent there (package netagent), which enters the network of the node's pod.
+//
+// In pods that schism starts, it starts and kills the program itself, so the kubelet delays
+// nothing. The agent mounts a disk that can fail over the data folder, so that disk goes away if
+// the agent dies. To recognize connections through a Service, agents mark the segments between the
+// nodes in an unused field of the TCP header.
+package kubernetes
