@@ -113,7 +113,7 @@ func TestRun_Moments(t *testing.T) {
 		"no kill at a call": {steps: "{until: {before: fsync}, within: 1s}, {pause: n1}", proof: "the call went on"},
 		"no call":           {steps: "{until: {before: rename}" + kill, proof: "!made such a call"},
 		"too late": {steps: "{until: {before: fsync}" + kill, leaky: true, kill: "n5",
-			proof: "!had let the call go on"},
+			proof: "!had already released the call"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

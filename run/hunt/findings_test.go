@@ -132,7 +132,7 @@ func TestSuspects(t *testing.T) {
 			t.Errorf("%s may have the same cause as %q, want %q", f.Name, got, want[f.Name])
 		}
 	}
-	if got := s.Advice(); !strings.HasPrefix(got, "2 of the 7 findings may have the cause of another one.") {
+	if got := s.Advice(); !strings.HasPrefix(got, "2 of the 7 findings may repeat another finding.") {
 		t.Errorf("the advice is %q", got)
 	}
 }

@@ -1,3 +1,4 @@
+# The leader replicates a write, but hears no answer. The variants cut opposite directions.
 name: dqlite-twice
 description: >-
   go-dqlite 1.11.5 sends a write again if its leader steps down, although the next leader may have

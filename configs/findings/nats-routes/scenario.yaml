@@ -1,3 +1,4 @@
+# All links are slow for a minute. The variants differ in a restart of all servers.
 name: nats-routes
 description: >-
   The servers of NATS 2.15.3 do not connect again after a restart while their links are slow. Two

@@ -1,3 +1,4 @@
+# A server joins while it is cut off. The variants differ in a periodic compaction.
 name: ovsdb-compact
 description: >-
   ovsdb-server 3.1.0 has a segmentation fault if it gets the command ovsdb-server/compact while it

@@ -1,3 +1,4 @@
+# The leader is cut off six times. The variants differ in how often nodes take a snapshot.
 name: pysyncobj-snapshot
 description: >-
   In PySyncObj 0.3.11, partitions alone lose writes. A deposed leader raises its commit index when

@@ -1,3 +1,4 @@
+# The leader is cut off five times. The variants differ in a restart of the other nodes.
 name: pysyncobj-term
 description: >-
   PySyncObj 0.3.11 does not save its term and its vote. So restarted nodes obey a deposed leader,

@@ -1,5 +1,5 @@
 # Patroni 4.1.4 loses acknowledged commits if a new primary dies right after its promotion, and the
-# old primary returns: see ../../bugs/patroni-quorum.md. About every second run shows it. In the
+# old primary returns: see ../../bugs/patroni-quorum.md. It is a race, so a run may miss it. In the
 # control, the new primary lives for eight seconds.
 #
 # It needs root, patroni on the PATH, and Debian's packages postgresql-15 and etcd-server.
@@ -39,7 +39,7 @@ cluster:
   ready: {http: rest/health, within: 2m}
   leader: {http: GET /patroni, port: rest, leads: .role == primary}
 client: {driver: postgres}
-workload: {name: register, clients: 6, rate: 30/s, duration: 10m, timeout: 2s, stop: after-faults}
+workload: {name: register, clients: 6, rate: 100/s, duration: 10m, timeout: 2s, stop: after-faults}
 variants:
   anomaly:
     nemesis:
@@ -50,9 +50,9 @@ variants:
             name: first
             meanwhile:
               - {until: {log: "ready to accept connections"}, within: 90s, name: heir}
+              - {until: written, within: 30s}
               - kill: nodes of heir
-                meanwhile: [{end: first}, {wait: 40s}]
-          - {wait: 10s}
+                meanwhile: [{end: first}, {wait: 35s}]
     expect: {verdict: invalid, allow: [lost-write, stale-read, non-linearizable]}
   control:
     nemesis:
@@ -63,7 +63,7 @@ variants:
             name: first
             meanwhile:
               - {until: {log: "ready to accept connections"}, within: 90s, name: heir}
+              - {until: written, within: 30s}
               - {wait: 8s}
               - kill: nodes of heir
-                meanwhile: [{end: first}, {wait: 40s}]
-          - {wait: 10s}
+                meanwhile: [{end: first}, {wait: 35s}]
