@@ -1,7 +1,10 @@
 package exec_test
 
 import (
+	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 
 	"schism/cluster/clustertest"
@@ -48,4 +51,26 @@ func playOn(t *testing.T, file, runtime string) (written string) {
 		t.Errorf("%s: %v", r.Verdict(), r.Outcome.Result.Why)
 	}
 	return r.Outcome.Dir.Scenario()
+}
+
+// docs/clients.md describes each function of the example that a user must replace.
+func TestDocs_DescribeTheExample(t *testing.T) {
+	page, err := os.ReadFile("../../docs/clients.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	example, err := os.ReadFile(examples + "client.py")
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, _, _ := strings.Cut(string(example), "# KEEP")
+	functions := regexp.MustCompile(`(?m)^def (.*):$`).FindAllStringSubmatch(first, -1)
+	if len(functions) != 3 {
+		t.Errorf("the page speaks of three functions, but the example has %q", functions)
+	}
+	for _, f := range functions {
+		if !strings.Contains(string(page), "| `"+f[1]+"` |") {
+			t.Errorf("docs/clients.md lacks %s", f[1])
+		}
+	}
 }

@@ -39,7 +39,8 @@ variants:
           - {until: recovered, within: 20s}
     expect:
       verdict: invalid
-      allow: [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable, crashed-node]
+      anomalies: [lost-write]
+      allow: [stale-read, dirty-read, reordered, diverged, non-linearizable]
   control:
     nemesis:
       - at: 1s
