@@ -24,7 +24,8 @@
 //   - The workloads of a client program, unless the scenario names them: it sends each workload
 //     once, and leaves out those that get errors (client.go).
 //   - The failover time after a kill and after a cut, which is the gap in the writes. If no node
-//     takes over within 20 s of the kill or 60 s of the cut, no later run waits for an election
+//     takes over within 20 s of the kill or 60 s of the cut, it tries once more after 15 s without
+//     a fault. If that helps, each later run begins so. If not, none waits for an election
 //     (leadership.go).
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
 //     25 to 150 operations a second. The shortest time-out is eight latencies, and at least 500 ms.
@@ -34,7 +35,8 @@
 //     machine busy. The next 30 runs have fewer clients, a lower rate, more keys and longer
 //     time-outs (learn.go).
 //   - Which faults and workloads test nothing. If more than a third of their runs are vacuous, only
-//     one run in 16 may still have them.
+//     one run in 16 may still have them. The same holds for disks that can fail, if the system does
+//     not start on them.
 //   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that came just
 //     before it (moments.go).
 //

@@ -20,11 +20,13 @@ func TestHunt_TimesFailovers(t *testing.T) {
 	for name, c := range map[string]struct {
 		system, defects string
 		failsOver       bool
+		tries           int
 	}{
-		"it says who leads":      {"memory", "", true},
-		"followers forward":      {"plain-memory", "", true},
-		"only the leader serves": {"plain-memory", "leader-only", true},
-		"no failover":            {"plain-memory", "no-failover", false},
+		"it says who leads":      {"memory", "", true, 1},
+		"followers forward":      {"plain-memory", "", true, 1},
+		"only the leader serves": {"plain-memory", "leader-only", true, 1},
+		"no failover":            {"plain-memory", "no-failover", false, 2},
+		"no failover at first":   {"memory", "slow-copies", true, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Text: fmt.Appendf(nil, `
@@ -36,12 +38,15 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 			if err != nil {
 				t.Fatal(err)
 			}
-			h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: time.Minute, Seed: 1}
+			h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: 5 * time.Minute, Seed: 1}
 			h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
-			synctest.Test(t, func(t *testing.T) { until(t, h, state, func(s State) bool { return s.Learned.Leader.Known }) })
+			synctest.Test(t, func(t *testing.T) {
+				until(t, h, state, func(s State) bool { return s.Learned.Leader.Tries == c.tries })
+			})
 			got := state.Learned.Leader
 			timed := 300*time.Millisecond <= got.Failover && got.Failover < 600*time.Millisecond
-			if !got.Leads || timed != c.failsOver || got.Forwards != (c.defects == "") || len(state.Findings) > 0 {
+			settles := c.defects == "slow-copies"
+			if !got.Leads || timed != c.failsOver || got.Forwards != (c.defects == "" || settles) || len(state.Findings) > 0 {
 				t.Fatalf("the hunt has learned %+v from %s", got, state.Counts())
 			}
 			var later string
@@ -49,6 +54,9 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 				s, err := h.choose(t.Context(), 2+n)
 				if err != nil || s.Recipe.Name == draw.Failovers {
 					t.Fatalf("run %d times failovers again, or has the error %v", 2+n, err)
+				}
+				if at := s.Nemesis[0].At; at >= draw.Settling != settles {
+					t.Errorf("the faults of run %d begin after %v", 2+n, at)
 				}
 				s.Nemesis.Each(func(step *nemesis.Step) { later += step.String() + "\n" })
 			}
@@ -59,30 +67,56 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 	}
 }
 
+func struckRun(fault string, lasts time.Duration, writes ...history.Operation) *history.History {
+	struck := true
+	return &history.History{Faults: []history.FaultLife{{F: fault, End: lasts, Bit: &struck}}, Operations: writes}
+}
+
+func writeAt(at time.Duration) history.Operation {
+	return history.Operation{F: history.Write, Outcome: history.OK, CallTime: at, ReturnTime: at}
+}
+
 // A lease of 30 s outlasts the kill, but not the cut. Either run can end first.
 func TestLeadership_SlowFailover(t *testing.T) {
 	const lease = 30 * time.Second
-	struck := true
-	run := func(fault string, lasts time.Duration, writes ...history.Operation) *history.History {
-		return &history.History{Faults: []history.FaultLife{{F: fault, End: lasts, Bit: &struck}}, Operations: writes}
-	}
-	write := func(at time.Duration) history.Operation {
-		return history.Operation{F: history.Write, Outcome: history.OK, CallTime: at, ReturnTime: at}
-	}
-	kill, cut := run("kill", draw.LongestFailover), run("partition", lease, write(lease))
+	kill, cut := struckRun("kill", draw.LongestFailover), struckRun("partition", lease, writeAt(lease))
 	for name, c := range map[string]struct {
 		first, second *history.History
 		want          time.Duration
 	}{
 		"kill first":                {kill, cut, lease},
 		"cut first":                 {cut, kill, lease},
-		"no failover":               {kill, run("partition", time.Minute), 0},
-		"the cut missed the leader": {kill, run("partition", time.Second, write(time.Second)), 0},
+		"no failover":               {kill, struckRun("partition", time.Minute), 0},
+		"the cut missed the leader": {kill, struckRun("partition", time.Second, writeAt(time.Second)), 0},
 	} {
 		var l leadership
 		l.learn(c.first, false)
 		if said := l.learn(c.second, false); !l.Known || !l.Leads || l.Failover != c.want {
 			t.Errorf("%s: %+v, want the failover %v: %s", name, l, c.want, said)
+		}
+	}
+}
+
+// Only a first try that waited long enough shows that a new cluster cannot fail over.
+func TestLeadership_Settle(t *testing.T) {
+	const lease = 30 * time.Second
+	early := struckRun("kill", draw.LongestFailover)
+	late, cut := struckRun("kill", lease, writeAt(lease)), struckRun("partition", time.Minute)
+	for name, c := range map[string]struct {
+		runs []*history.History
+		want time.Duration
+	}{
+		"the kill was too short":  {[]*history.History{early, late}, 0},
+		"the cut failed too":      {[]*history.History{early, cut, late}, draw.Settling},
+		"the cut failed last":     {[]*history.History{early, late, cut}, draw.Settling},
+		"no cut deposes a leader": {[]*history.History{late, cut, cut}, 0},
+	} {
+		var l leadership
+		for _, h := range c.runs {
+			l.learn(h, false)
+		}
+		if got := draw.Leadership(l).Settle(); got != c.want || l.Failover != lease {
+			t.Errorf("%s: %+v settles for %v, want %v", name, l, got, c.want)
 		}
 	}
 }

@@ -20,24 +20,31 @@ const leastFailover = 120 * time.Millisecond
 // nothing about nodes that forward.
 func (l *leadership) learn(h *history.History, retries bool) string {
 	l.Tries++
+	settled := draw.Leadership(*l).Settle()
+	said := l.learnTimes(h, retries)
+	if settle := draw.Leadership(*l).Settle(); settle > settled {
+		said += fmt.Sprintf("; a new cluster cannot fail over yet, so its faults begin after %v", settle)
+	}
+	return said
+}
+
+func (l *leadership) learnTimes(h *history.History, retries bool) string {
 	var gaps []time.Duration
-	killed := false
-	for _, f := range h.Struck() {
-		killed = f.F == "kill"
+	faults := h.Struck()
+	for _, f := range faults {
 		if gap, over := writeGap(h, f); over {
 			gaps = append(gaps, gap)
-		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover && (killed || !l.Known) {
-			l.Known, l.Leads, l.Failover = true, true, 0
-			if l.lateFailover() {
-				return fmt.Sprintf("a failover takes longer than %v; later runs assume %v", draw.LongestFailover, l.Failover)
-			}
-			return "no node takes over from the leader, so later runs do not wait for that"
+		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover {
+			return l.miss(f)
 		}
 	}
 	if len(gaps) == 0 {
 		return "no failover could be timed"
 	}
-	gap, how := median(gaps).Round(10*time.Millisecond), "killed"
+	gap, how, killed := median(gaps).Round(10*time.Millisecond), "killed", faults[0].F == "kill"
+	if faults[0].F == l.Missed {
+		l.Late = gap
+	}
 	if !killed {
 		l.AfterCut, how = gap, "cut off"
 		l.lateFailover()
@@ -50,6 +57,23 @@ func (l *leadership) learn(h *history.History, retries bool) string {
 		l.Failover, l.Forwards = gap, !retries && forwards(h)
 	}
 	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that", gap, how)
+}
+
+// miss learns from a fault of the leader after which no other node took over.
+func (l *leadership) miss(f history.FaultLife) string {
+	again := ""
+	l.Waited = max(l.Waited, f.End-f.Start)
+	if l.Missed == "" {
+		l.Missed, again = f.F, "; the hunt tries once more, on an older cluster"
+	}
+	if f.F != "kill" && l.Known {
+		return "no node takes over when the leader is cut off" + again
+	}
+	l.Known, l.Leads, l.Failover = true, true, 0
+	if l.lateFailover() {
+		return fmt.Sprintf("a failover takes longer than %v; later runs assume %v", draw.LongestFailover, l.Failover)
+	}
+	return "no node takes over from the leader, so later runs do not wait for that" + again
 }
 
 // lateFailover corrects the lesson that no node takes over, if the kill was only too short. A

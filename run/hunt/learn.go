@@ -78,11 +78,8 @@ func (l *experience) measure(one draw.Run, past *history.History) string {
 // learn notes why a run of the search was vacuous, if it was.
 func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 	l := &h.state.Learned
-	if l.Used == nil {
-		l.Used = make(map[string]int)
-	}
 	for _, name := range union([]string{s.Workload.Name}, faults(s)) {
-		l.Used[name]++
+		countOne(&l.Used, name)
 	}
 	impatient := func(w checker.Worth) bool {
 		return w.Code == history.CodeLateRecovery || w.Code == history.CodeNotServed
@@ -92,10 +89,7 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 	}
 	starved, culprit := blame(s, r)
 	if culprit != "" {
-		if l.InVain == nil {
-			l.InVain = make(map[string]int)
-		}
-		l.InVain[culprit]++
+		countOne(&l.InVain, culprit)
 	}
 	l.Calm++
 	switch {
@@ -104,6 +98,25 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 	case l.Calm >= calmRuns && l.Ease > 0:
 		l.Ease, l.Calm = l.Ease-1, 0
 	}
+}
+
+// learnDisks notes whether a run with disks that can fail has failed before its first operation. A
+// system may not start on those, and half of all runs would have them.
+func (l *experience) learnDisks(s *scenario.Scenario, past *history.History, failure error) {
+	if !s.Nemesis.OnDisk() {
+		return
+	}
+	countOne(&l.Used, draw.Disks)
+	if failure != nil && len(past.Operations) == 0 {
+		countOne(&l.InVain, draw.Disks)
+	}
+}
+
+func countOne(counts *map[string]int, name string) {
+	if *counts == nil {
+		*counts = make(map[string]int)
+	}
+	(*counts)[name]++
 }
 
 // ease halves the load of the next runs, if the hunt chooses any part of it.

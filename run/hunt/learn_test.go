@@ -48,6 +48,28 @@ func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
 	}
 }
 
+// A system that does not start on disks that can fail costs few runs, and the hunt says so.
+func TestHunt_DoesNotStartOnDisks(t *testing.T) {
+	in := few(t, "name: store\ncluster: {nodes: 3}\nworkload: {name: register}", "kill", "power-loss", "full-disk")
+	synctest.Test(t, func(t *testing.T) {
+		h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: time.Minute, Seed: 1}
+		h.play = func(_ context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+			time.Sleep(time.Second)
+			if s.Nemesis.OnDisk() {
+				return nil, errors.New("node n1 exited during startup")
+			}
+			return &checker.Result{Verdict: checker.Valid}, os.MkdirAll(dir, 0o755)
+		}
+		if err := h.run(t.Context(), state); err != nil {
+			t.Fatal(err)
+		}
+		wasted, all := state.wastedRuns()
+		if wasted == 0 || wasted > all/10 || !strings.Contains(state.Doubt(), "did not start on disks that can fail") {
+			t.Errorf("%d of %d runs proved nothing; the doubt is %q", wasted, all, state.Doubt())
+		}
+	})
+}
+
 // A hunt whose run does not end says where that hangs, and keeps it.
 func TestHunt_RunDoesNotEnd(t *testing.T) {
 	in := fixed(t)

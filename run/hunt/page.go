@@ -16,6 +16,7 @@ import (
 	"schism/checker/report"
 	"schism/history"
 	"schism/run"
+	"schism/run/hunt/internal/draw"
 )
 
 // mostLinks is how many of the runs that found the same have a link.
@@ -223,6 +224,9 @@ func (s *State) doubtOfRuns() string {
 			"use --set cluster.network=namespaces if the nodes have proxies, else --runtime docker.", s.Bypassed)
 	case 3*wasted > all:
 		return strings.TrimSpace(s.undecided() + " " + s.whyWasted())
+	case s.Learned.futile(draw.Disks):
+		return "The system often did not start on disks that can fail, so the hunt has hardly tested faults of disks. " +
+			s.undecided()
 	case len(s.Undecided) > 0:
 		return s.undecided()
 	case len(s.Findings) == 0 && s.Verdicts[checker.Valid.String()] == 0:

@@ -45,8 +45,9 @@ func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 			return err
 		}
 		// After any other verdict, the cluster may not work. A theme or a burst may leave much data.
-		clean := r != nil && r.Verdict == checker.Valid
-		if !clean || lingers(one.Scenario) || one.Recipe.Scope == draw.Theme || one.Recipe.Name == draw.FullSpeed {
+		const smallBurst = 2000 // operations
+		clean := r != nil && r.Verdict == checker.Valid && (one.Recipe.Name != draw.FullSpeed || r.Stats.OK <= smallBurst)
+		if !clean || lingers(one.Scenario) || one.Recipe.Scope == draw.Theme {
 			end()
 		}
 	}
@@ -87,6 +88,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	failures := 0
 	h.locked(func() {
 		h.state.noteWaste(n, s, r, err)
+		h.state.Learned.learnDisks(s, past, err)
 		if err != nil {
 			failures = h.failures + 1
 		} else {

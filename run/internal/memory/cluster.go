@@ -33,6 +33,7 @@ type Cluster struct {
 	term    uint64    // of the last election
 	leader  string    // empty: no node leads a majority
 	vacant  time.Time // when the election began
+	copied  bool      // a leader has stayed for copyTime
 	broken  broken
 }
 

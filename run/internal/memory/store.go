@@ -27,6 +27,7 @@ const (
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
 	threeReplicas = "three-replicas" // no defect: a write also needs two of n1, n2 and n3
 	noFailover    = "no-failover"    // no defect: only the first node can lead
+	slowCopies    = "slow-copies"    // no defect: the same until it has led for ten seconds in a row
 
 	declines       = "declines"        // no defect: it refuses all changes of its members
 	ignoresChanges = "ignores-changes" // it accepts them, and does nothing
@@ -41,7 +42,7 @@ const (
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
 	deposedLoads, wedged, writesHang, leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart,
-	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes}
+	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -49,6 +50,7 @@ const (
 	// election is how long a majority needs to elect a leader.
 	election  = 300 * time.Millisecond
 	slowApply = 7 * time.Second
+	copyTime  = 10 * time.Second
 	loadTime  = 45 * time.Second
 	backOff   = 100 * time.Second
 )
@@ -123,7 +125,8 @@ func (c *Cluster) served(name string) bool {
 // candidate returns the first of the nodes with a majority that have applied most, or "".
 func (c *Cluster) candidate() (best string) {
 	for i, name := range c.spec.Nodes {
-		able := c.hasMajority(name) && (i == 0 || !c.has(noFailover)) && c.nodes[name].joins()
+		heir := !c.has(noFailover) && (c.copied || !c.has(slowCopies))
+		able := c.hasMajority(name) && (i == 0 || heir) && c.nodes[name].joins()
 		if able && (best == "" || c.nodes[name].applied > c.nodes[best].applied) {
 			best = name
 		}
@@ -136,6 +139,7 @@ func (c *Cluster) step() {
 	if c.leader != "" && !c.hasMajority(c.leader) {
 		c.leader, c.vacant = "", time.Now()
 	}
+	c.copied = c.copied || c.leader != "" && time.Since(c.vacant) >= copyTime
 	switch next := c.candidate(); {
 	case next == "":
 		c.vacant = time.Now()

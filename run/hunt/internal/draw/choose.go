@@ -217,13 +217,13 @@ func (w *writer) accept(sequences ...steps) (*scenario.Scenario, error) {
 		if first != nil {
 			first[0].For = w.firstPatience() + w.base.Workload.Timeout
 		}
-		schedule = append(schedule, nemesis.Entry{At: min(w.beat, time.Second), Sequence: true,
-			Steps: join(first, sequence)})
+		begin := max(min(w.beat, time.Second), w.lessons.Leader.Settle())
+		schedule = append(schedule, nemesis.Entry{At: begin, Sequence: true, Steps: join(first, sequence)})
 	}
 	if nests && w.Flat {
 		return nil, unfit("it has nested faults")
 	}
-	if schedule.OnDisk() && len(w.diskKinds()) == 0 {
+	if schedule.OnDisk() && (len(w.diskKinds()) == 0 || w.excludes(Disks)) {
 		return nil, unfit("it needs disks that can fail")
 	}
 	s, err := w.with(schedule)

@@ -94,7 +94,7 @@ func (d *draft) propose(path string, value any) {
 // faultKinds returns the kinds of faults that the run can have, with or without those of disks.
 func (d *draft) faultKinds(withDisks bool) []nemesis.Kind {
 	kinds := slices.Clone(d.kinds)
-	if withDisks {
+	if withDisks && !d.excludes(Disks) {
 		kinds = append(kinds, d.diskKinds()...)
 	}
 	return slices.DeleteFunc(kinds, func(k nemesis.Kind) bool { return d.excludes(k.Name) })

@@ -12,6 +12,10 @@ import (
 // LongestFailover is the least time that a run waits for another leader when it times failovers.
 const LongestFailover = 20 * time.Second
 
+// Settling is how long a cluster runs before the second try, if no node has taken over in the
+// first. Many systems serve writes before their replicas are known, or have their first copy.
+const Settling = 15 * time.Second
+
 // failovers takes the leader away a few times, so that the hunt can time the writes. One run kills
 // it, and another one cuts it off: many systems notice a closed connection much sooner than
 // silence.
@@ -20,8 +24,13 @@ func (e *episode) failovers() (all steps) {
 	kinds := e.possible("kill", "partition", "pause")
 	kinds = kinds[:min(len(kinds), 2)]
 	i := slices.IndexFunc(kinds, e.opens)
-	if known := e.lessons.Leader; i < 0 && !known.Known && known.Tries < mostTries && e.lessons.Running[Failovers] == 0 {
+	known := e.lessons.Leader
+	if i < 0 && !known.Known && known.Tries < mostTries && e.lessons.Running[Failovers] == 0 {
 		i = 0
+	}
+	again := i < 0 && slices.Contains(kinds, known.Missed) && e.opens("settled")
+	if again {
+		i, all = slices.Index(kinds, known.Missed), wait(Settling)
 	}
 	if i < 0 || len(kinds) == 0 {
 		return e.lacks("the hunt has timed the failovers that it can")
@@ -36,7 +45,9 @@ func (e *episode) failovers() (all steps) {
 		return nil
 	}
 	rounds, within := 3, max(LongestFailover, 4*e.beat)
-	if kinds[i] != "kill" {
+	if again {
+		rounds, within = 1, 3*within
+	} else if kinds[i] != "kill" {
 		rounds, within = 2, 3*within
 	}
 	for range rounds {

@@ -22,6 +22,9 @@ type Lessons struct {
 	Turns   Turns          // must not be nil
 }
 
+// Disks, in Lessons.Without, stands for all steps that need disks that can fail.
+const Disks = "disks"
+
 // Leadership is what the runs of the recipe Failovers have shown.
 type Leadership struct {
 	Tries int  `json:"tries,omitempty"`
@@ -33,8 +36,21 @@ type Leadership struct {
 	Failover time.Duration `json:"failover,omitempty"`
 	// AfterCut is how long they stop if that node is cut off or frozen; 0: unknown.
 	AfterCut time.Duration `json:"after_cut,omitempty"`
+	// Missed is the first kind of fault after which no node took over in a new cluster, and Waited
+	// the longest of those waits. Late is the failover after that fault in a settled cluster.
+	Missed string        `json:"missed,omitempty"`
+	Waited time.Duration `json:"waited,omitempty"`
+	Late   time.Duration `json:"late,omitempty"`
 	// Forwards is true if the clients of all nodes get their writes to the leader.
 	Forwards bool `json:"forwards,omitempty"`
+}
+
+// Settle returns how long a new cluster must run before it can fail over.
+func (l Leadership) Settle() time.Duration {
+	if 0 < l.Late && l.Late < l.Waited { // else the first wait was only too short
+		return Settling
+	}
+	return 0
 }
 
 // Moment is a kind of line or call that the system has shown, and what the hunt has done about it.
