@@ -45,6 +45,7 @@ func ofAnyObject() []clause {
 		{", no later read showed it", func(c claim) bool { return c.gone(given(c.a)[0]) }, ""},
 		{", and no later read showed it", func(c claim) bool { return c.gone(given(c.a)[0]) }, ""},
 		{", so it may be lost", nil, stale},
+		{", although the nodes showed later writes", nil, lost},
 		{", and no node held it at the end", func(c claim) bool { return c.heldByNone(given(c.a)[0]) }, ""},
 		{", but at the end none of the <n> node<s> that answered held it", func(c claim) bool {
 			return c.heldByNone(given(c.a)[0]) && number(c.n) == len(c.finals)

@@ -157,12 +157,15 @@ func (j *judgement) dirty() []*finding {
 func (j *judgement) stale() []*finding {
 	var reads, losses []stale
 	back := func(s stale) *comeback { return j.comebacks[j.key.ops[s.read].from] }
-	for _, s := range j.key.staleness(j.chains, j.finals) {
+	for _, s := range j.key.staleness(j.chains, j.finals, j.progress) {
 		j.Figures["stale_reads"]++
 		switch ownCAS := j.key.ops[s.read].kind == cas; {
 		case s.vanished, s.overwritten && ownCAS:
 			losses = append(losses, s)
-		case !s.overwritten && back(s) == nil:
+		case back(s) != nil:
+		case s.left: // the proof is weaker than the final states, so it is a stale read too
+			losses, reads = append(losses, s), append(reads, s)
+		case !s.overwritten:
 			reads = append(reads, s)
 		}
 	}
@@ -200,7 +203,7 @@ func (k *key) nearer(s stale) stale {
 	for i := range s.read {
 		o, near := &k.ops[i], s
 		near.write = i
-		if s.plain && o.kind == write && !o.unknown() && o.call > first && o.ret < k.ops[s.read].call &&
+		if s.plain && !s.left && o.kind == write && !o.unknown() && o.call > first && o.ret < k.ops[s.read].call &&
 			k.outdatedFor(near) >= checker.ClearGap {
 			s = near
 		}

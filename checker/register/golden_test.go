@@ -2,6 +2,7 @@ package register
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -415,6 +416,45 @@ func TestGolden_MayBeLost(t *testing.T) {
 		}
 		if err := checkertest.Truthful(h, a); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+// Nodes that show later writes do not merely lag behind, so a write that all of them lack is lost.
+func TestGolden_LeftBehind(t *testing.T) {
+	const writes = `
+		1.000 c4 n1 write old 7
+		1.010 c4 ok
+		2.000 c4 n1 write x 13
+		2.010 c4 ok
+		3.000 c4 n2 write y 14
+		3.010 c4 ok`
+	read := func(at, node, key, value string) string {
+		return fmt.Sprintf("\n%s00 c7 %s read %s\n%s50 c7 ok %s", at, node, key, at, value)
+	}
+	first := read("4.0", "n1", "y", "14") + read("4.1", "n1", "x", "null")
+	for name, c := range map[string]struct {
+		reads string
+		lost  bool
+	}{
+		"one node answers":      {first, true},
+		"both have gone on":     {first + read("5.0", "n2", "y", "14") + read("5.1", "n2", "x", "null"), true},
+		"one may lag":           {first + read("5.0", "n2", "old", "7") + read("5.1", "n2", "x", "null"), false},
+		"one caught up later":   {first + read("5.0", "n2", "x", "null") + read("5.1", "n2", "y", "14"), false},
+		"one has it":            {first + read("5.0", "n2", "y", "14") + read("5.1", "n2", "x", "13"), false},
+		"one had it at its end": {read("3.5", "n2", "y", "14") + read("3.6", "n2", "x", "13") + first, false},
+	} {
+		h := script(t, writes+c.reads)
+		h.FinalLooks = &history.Looks{Keys: 3, Read: 3}
+		var names []string
+		for _, a := range (Checker{}).Check(t.Context(), h).Anomalies {
+			names = append(names, a.Name)
+			if err := checkertest.Truthful(h, a); err != nil {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+		if slices.Contains(names, checker.LostWrite) != c.lost || !slices.Contains(names, checker.StaleRead) {
+			t.Errorf("%s: found %v", name, names)
 		}
 	}
 }

@@ -5,6 +5,7 @@ package register
 
 import (
 	"context"
+	"sync"
 
 	"github.com/anishathalye/porcupine"
 
@@ -35,9 +36,13 @@ func (c Checker) Check(ctx context.Context, h *history.History) checker.Check {
 	return engine.Check(ctx, c.Limits, h, "register", func(h *history.History) []engine.Key {
 		var all []engine.Key
 		finals := finals(nodes.EndOf(h).States)
+		var shown func() progress
+		if len(finals) == 0 && h.FinalLooks != nil {
+			shown = sync.OnceValue(func() progress { return progressOf(h) })
+		}
 		for _, k := range split(h) {
 			j := newJudgement(k)
-			j.finals = finals
+			j.finals, j.progress = finals, shown
 			all = append(all, j)
 		}
 		return all
@@ -49,6 +54,7 @@ type judgement struct {
 	engine.Judgement
 	key      *key
 	finals   finals
+	progress func() progress // nil unless the run ended with reads instead of final states
 	chains   *valueChains
 	conflict *conflict // why the key is invalid, if that was found without a search
 	// comebacks are by value. They are only known while the key is explained.

@@ -47,13 +47,14 @@ type stale struct {
 	// The newer write was lost: a cas replaced an older value, or no later operation saw it.
 	overwritten, vanished bool
 	unseen                bool // no operation from the read on saw a value as new as that write
+	left                  bool // and the nodes had gone on to later writes
 }
 
 // staleness finds all stale operations in O(n log n), in the order of their calls.
-func (k *key) staleness(s *valueChains, f finals) []stale {
+func (k *key) staleness(s *valueChains, f finals, p func() progress) []stale {
 	ages := k.ages(s)
 	acked := k.acknowledged()
-	losses := newLosses(k, ages, f)
+	losses := newLosses(k, ages, f, p)
 	var found []stale
 	for i := range k.ops {
 		r := &k.ops[i]
@@ -68,10 +69,11 @@ func (k *key) staleness(s *valueChains, f finals) []stale {
 		if w == none || k.ops[w].ret > r.call {
 			continue
 		}
+		unseen := losses.newestSeen[i] < k.ops[w].call
 		found = append(found, stale{
 			read: int32(i), write: w, plain: k.plain(v, w, s),
 			overwritten: losses.overwrittenByCAS(w), vanished: losses.neverSeenAgain(int32(i), w),
-			unseen: losses.newestSeen[i] < k.ops[w].call,
+			unseen: unseen, left: unseen && losses.leftBehind(w),
 		})
 	}
 	return found
@@ -133,11 +135,16 @@ type losses struct {
 	// cas replaced, and the greatest age of a value that any operation saw.
 	oldestReplaced, newestSeen []int64
 	newestFinal                int64 // the greatest age of a value in the final state of any node
+	progress                   func() progress
+	lastReads                  []int32 // empty without progress
 }
 
-func newLosses(k *key, ages []int64, f finals) *losses {
+func newLosses(k *key, ages []int64, f finals, p func() progress) *losses {
 	n := len(k.ops)
 	l := &losses{key: k, oldestReplaced: make([]int64, n+1), newestSeen: make([]int64, n+1), newestFinal: f.age(k, ages)}
+	if p != nil {
+		l.progress, l.lastReads = p, k.lastReads()
+	}
 	l.oldestReplaced[n], l.newestSeen[n] = never, -1
 	for i := n - 1; i >= 0; i-- {
 		l.oldestReplaced[i], l.newestSeen[i] = l.oldestReplaced[i+1], l.newestSeen[i+1]

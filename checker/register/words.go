@@ -92,7 +92,7 @@ func (f *finding) whyOlder() string {
 }
 
 // mayBeLost says so if a stale read may be a lost write: clients read every key at the end of the
-// run, and the write stayed away. Only the states of the nodes could prove a loss.
+// run, and the write stayed away. All nodes could still lag behind.
 func (f *finding) mayBeLost() string {
 	h := f.key.h
 	if f.stale == nil || !f.stale.unseen || h.FinalLooks == nil || h.FinalLooks.Read < h.FinalLooks.Keys ||
@@ -124,8 +124,12 @@ func (f *finding) loss() string {
 	w, r := f.key.source(f.with), f.key.source(f.focus)
 	text := fmt.Sprintf("%s, but %s %s", proofs.Acknowledged(w), checker.ShowGap(r.CallTime-w.ReturnTime, "later"),
 		f.key.showAnswer(f.focus)) + f.whyOlder()
-	if f.stale.vanished && w.F != history.Delete {
+	switch {
+	case w.F == history.Delete:
+	case f.stale.vanished:
 		text += ", no later read showed it, and no node held it at the end"
+	case f.stale.left:
+		text += ", and no later read showed it, although the nodes showed later writes"
 	}
 	return text
 }
