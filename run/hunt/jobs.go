@@ -19,6 +19,7 @@ type jobs struct {
 	taken     [2]int
 	spare     int  // how many more runs may rest
 	busy      bool // the machine has no room for a run in the place of one that rests
+	growing   bool // the machine has room for more jobs, and there may be more
 	changed   chan struct{}
 }
 
@@ -33,12 +34,15 @@ const (
 func newJobs(size int) *jobs { return &jobs{size: size, changed: make(chan struct{})} }
 
 // share returns how many jobs may have a use. A single job has both in turn: see catchUp.
+//
+// Repetitions often leave their part unused. While the jobs grow, the search may take that too:
+// otherwise the machine would stay idle, and repetitions get the next new job anyway.
 func (j *jobs) share(u use) int {
 	kept := max(1, (2+j.urgency)*j.size/4)
 	switch {
 	case u == repeating:
 		return kept
-	case j.examining:
+	case j.examining && !j.growing:
 		return j.size - kept
 	}
 	return j.size
@@ -117,6 +121,7 @@ func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, o
 			if busy++; !j.busy || taken > least {
 				busy = 0
 			}
+			j.growing = min(idle, now) >= enoughIdle && taken < most*3/4
 			switch {
 			case min(idle, now) >= enoughIdle:
 				j.size = min(max(j.size, taken+max(1, int(2*idle*float64(least)))), most)

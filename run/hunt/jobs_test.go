@@ -37,6 +37,27 @@ func TestHunt_FillsTheMachine(t *testing.T) {
 	}
 }
 
+// The search fills an idle machine, although a finding is examined with a single run at a time.
+func TestJobs_GrowWhileExamining(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		j := newJobs(4)
+		j.examining = true
+		j.take(repeating)
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		go j.fill(ctx, 2, 24, func() float64 { return 0.3 }, nil)
+		searches := 0
+		for range 60 {
+			for time.Sleep(1100 * time.Millisecond); j.take(searching); {
+				searches++
+			}
+		}
+		if searches < 12 || !j.take(repeating) {
+			t.Errorf("%d runs search, and %d of %d jobs repeat", searches, j.taken[repeating], j.size)
+		}
+	})
+}
+
 // Repetitions get half of the jobs, but only as the search gives them back.
 func TestJobs(t *testing.T) {
 	j := newJobs(5)
