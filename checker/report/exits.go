@@ -62,20 +62,18 @@ func (c timeline) addEnds(v *logsView, in Input) {
 	}
 	var repeated []logRow
 	for i, node := range nodes {
-		var most logRow // the error that this node repeats most
-		for _, e := range logtime.End(in.Logs, node, c.net.nodes) {
+		end := logtime.End(in.Logs, node, c.net.nodes)
+		most, repeats := logtime.MostRepeated(end)
+		for _, e := range end {
 			row := newLogRow(e.Line, in.Mask)
 			row.Count = e.Kind.Inside
 			if e.Error {
 				row.Class = "rare"
 			}
 			v.Ends = append(v.Ends, row)
-			if e.Error && row.Count > 1 && row.Count >= most.Count {
-				most = row
+			if repeats && e.Line == most && (i < named || named == 0) {
+				repeated = append(repeated, row)
 			}
-		}
-		if most.Count > 0 && (i < named || named == 0) {
-			repeated = append(repeated, most)
 		}
 	}
 	if len(found) > 0 && ofState(found[0]) && found[0].Name != checker.CrashedNode && len(repeated) > 0 {

@@ -38,7 +38,8 @@
 //     one run in 16 may still have them. The same holds for disks that can fail, if the system does
 //     not start on them.
 //   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that came just
-//     before it (moments.go).
+//     before it. Files that are rewritten in place come first, then renames, then the rarest kinds
+//     (moments.go).
 //
 // # How a finding is examined
 //
@@ -64,7 +65,7 @@
 // The examiner takes the finding that it can finish soonest, and changes to one that is twice as
 // quick. It gets half of the jobs: three quarters in the last third of a hunt, and a quarter while
 // all findings are ready. Up to two of three runs of the search leave out a fault that a finding
-// needs, so that other causes can show.
+// needs, so that other causes can show. Until it is shrunk, that is a fault which all its runs have.
 //
 // # Jobs and clusters
 //

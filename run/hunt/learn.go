@@ -171,9 +171,10 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 	for _, n := range h.state.Verdicts {
 		runs += n
 	}
+	found := h.state.causes()
 	for _, i := range random.Perm(len(h.state.Findings)) {
 		f := h.state.Findings[i]
-		needs := causes.OfFaults(f.Needs) // settings vary anyway
+		needs := found.LikelyNeeds(i) // settings vary anyway
 		often := 2.0 / 3
 		if f.Known == "" {
 			often = min(often, 4*float64(len(f.Runs))/float64(runs))

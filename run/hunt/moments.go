@@ -115,14 +115,16 @@ func (all moments) only(calls bool) moments {
 }
 
 // due returns copies of the moments that the hunt can provoke, the most urgent first: those whose
-// turn it is, of these the ones that the shard owns, and then the rare ones.
+// turn it is, of these the ones that the shard owns, then the risky ones, and then the rare ones.
 func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	distance := func(m *moment) int { return shard.Distance(int(crc32.ChecksumIEEE([]byte(m.key())) >> 1)) }
+	risks := all.risks()
 	sorted := slices.SortedStableFunc(slices.Values(all), func(a, b *moment) int {
-		if turns := a.turn() - b.turn(); turns != 0 || shard.Of <= 1 {
-			return cmp.Or(turns, a.Count-b.Count)
+		order := a.turn() - b.turn()
+		if order == 0 && shard.Of > 1 {
+			order = distance(a) - distance(b)
 		}
-		return cmp.Or(distance(a)-distance(b), a.Count-b.Count)
+		return cmp.Or(order, risks[b]-risks[a], a.Count-b.Count)
 	})
 	for _, m := range sorted {
 		own := draw.Moment(*m)
@@ -132,6 +134,23 @@ func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 		}
 	}
 	return due
+}
+
+// risks rates the moments at which crashes most often do harm; the others have 0. A file that is
+// rewritten in place is empty for an instant. A rename commits one file before the others.
+func (all moments) risks() map[*moment]int {
+	risks := make(map[*moment]int)
+	for _, m := range all {
+		name, files, _ := strings.Cut(m.Call, " ")
+		written := func(other *moment) bool { return other.Call == cluster.CallWrite+" "+files }
+		switch {
+		case m.After && name == cluster.CallTruncate && slices.ContainsFunc(all, written):
+			risks[m] = 2
+		case m.After && name == cluster.CallRename:
+			risks[m] = 1
+		}
+	}
+	return risks
 }
 
 func (m *moment) key() string { return fmt.Sprint(m.Line, "\n", m.Call, "\n", m.After) }

@@ -88,6 +88,23 @@ func TestMoments_Schedules(t *testing.T) {
 	}
 }
 
+// A slow system has time for few moments, so the risky ones come before the rare ones.
+func TestMoments_RiskyFirst(t *testing.T) {
+	var shown census.Census
+	for count, call := range []string{"unlink old", "truncate lock", "rename epoch", "write state", "truncate state"} {
+		shown.Kinds = append(shown.Kinds, &census.Kind{Call: call, Count: 1 + count, Causes: []census.Cause{{}}})
+	}
+	var all moments
+	learnFrom(t, &all, shown)
+	var first []string
+	for _, m := range all.due(draw.Shard{})[:3] {
+		first = append(first, fmt.Sprint(m.Call, " ", m.After))
+	}
+	if got, want := strings.Join(first, ", "), "truncate state true, rename epoch true, unlink old true"; got != want {
+		t.Errorf("the first moments are %s, want %s", got, want)
+	}
+}
+
 func TestMoments_Bounded(t *testing.T) {
 	var all moments
 	usual := &census.Kind{Line: "usual", Count: 1, Causes: []census.Cause{{}}}

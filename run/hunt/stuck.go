@@ -1,11 +1,15 @@
 package hunt
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/logline"
+	"schism/internal/logtime"
 	"schism/scenario"
 )
 
@@ -26,4 +30,26 @@ func seemsStuck(r *checker.Result) bool { return slices.Contains(r.IncidentKinds
 func (l *experience) usualRecovery(s *scenario.Scenario) time.Duration {
 	usual := max(3*time.Second, 4*l.Leader.Failover, 2*l.Leader.AfterCut, 6*s.ElectionTimeout(), 2*l.Startup)
 	return (usual << l.Slower).Round(time.Second)
+}
+
+// repeatedErrors returns the error that each node repeats most at the end of a run, without its
+// values. If only some nodes have not come back, the others do not count.
+func repeatedErrors(dir string, past *history.History) (kinds []string) {
+	var all, stuck []string
+	folders, _ := os.ReadDir(filepath.Join(dir, "nodes")) // without logs, the faults alone decide
+	for _, folder := range folders {
+		all = append(all, folder.Name())
+		if slices.ContainsFunc(past.NotRecovered, func(x history.Exit) bool { return x.Node == folder.Name() }) {
+			stuck = append(stuck, folder.Name())
+		}
+	}
+	if len(stuck) == 0 {
+		stuck = all
+	}
+	for _, node := range stuck {
+		if line, ok := logtime.MostRepeated(logtime.End(os.DirFS(dir), node, all)); ok {
+			kinds = union(kinds, []string{logline.Kind(line.Text, all...)})
+		}
+	}
+	return kinds
 }

@@ -2,6 +2,11 @@ package hunt
 
 import (
 	"context"
+	"errors"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -9,6 +14,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/logline"
 	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
@@ -87,5 +93,46 @@ func TestStuck_OtherFinding(t *testing.T) {
 	}
 	if err := h.examiner.examineAll(t.Context()); err != nil || h.state.Findings[0].Share > 0 {
 		t.Errorf("%s %v", h.state.Findings[0].Often(), err)
+	}
+}
+
+// Shrinking takes too long to tell two ways of being stuck apart, but the logs do so at once.
+func TestStuck_RepeatedErrors(t *testing.T) {
+	system, logged := buggy(on(checker.NoRecovery, "kill")), ""
+	logging := func(ctx context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+		r, err := system(ctx, s, dir, nil)
+		log := logline.File(dir, "n1")
+		return r, errors.Join(err, os.MkdirAll(filepath.Dir(log), 0o755),
+			os.WriteFile(log, []byte(strings.Repeat(logged+"\nINFO tick\nINFO tick\n", 3)), 0o644))
+	}
+	h := seenIn(t, logging)
+	for _, logged = range []string{"ERROR id 17 is unknown", "ERROR the marker is empty", "ERROR id 4 is unknown", ""} {
+		see(t, h, logging, "{kill: n1, for: 1s}")
+	}
+	var runs []int
+	for _, f := range h.state.Findings {
+		runs = append(runs, len(f.Runs))
+	}
+	if !slices.Equal(runs, []int{3, 1}) {
+		t.Errorf("the findings have %v runs, want 3 and 1", runs)
+	}
+}
+
+// The search avoids what all runs of a finding have in common, long before that is shrunk.
+func TestStuck_AvoidedBeforeShrinking(t *testing.T) {
+	system := buggy(on(checker.NoRecovery, "kill"))
+	h, random := seenIn(t, system, "{pause: one, meanwhile: [{kill: n1, for: 1s}]}"), rand.New(rand.NewPCG(1, 2))
+	avoided := func() (kinds []string) {
+		for range 20 {
+			kinds = union(kinds, h.avoided(random))
+		}
+		return kinds
+	}
+	if kinds := avoided(); len(kinds) > 0 {
+		t.Errorf("after one run, the search avoids %v", kinds)
+	}
+	see(t, h, system, "{kill: n2, for: 1s}")
+	if kinds := avoided(); !slices.Contains(kinds, "kill") || slices.Contains(kinds, "pause") {
+		t.Errorf("after two runs, the search avoids %v", kinds)
 	}
 }

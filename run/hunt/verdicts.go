@@ -141,6 +141,9 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	for before := n - earlier; before < n; before++ {
 		seen.Earlier = append(seen.Earlier, before)
 	}
+	if slices.Contains(seen.Anomalies, checker.NoRecovery) {
+		seen.Repeats = repeatedErrors(h.runDir(n), h.historyOf(n))
+	}
 	h.findings().addTraits(seen, n, r)
 	return seen
 }

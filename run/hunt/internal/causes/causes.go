@@ -12,6 +12,8 @@
 //   - A finding that needs a feature of the workload, such as retry, is matched by that alone.
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
+//   - If a system does not come back, its nodes mostly repeat an error. Two runs in which they
+//     repeat only different ones have different causes.
 //   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
 //     fault with its scenario. They move on when it turns out to need what they lack.
 //   - A finding that needs a kill gets runs with a power loss only after one of them has shrunk to
@@ -36,6 +38,7 @@ type Sighting struct {
 	Anomalies []string          `json:"anomalies"` // the worst first
 	Messages  map[string]string `json:"messages"`
 	LastWords []string          `json:"last_words,omitempty"` // of the nodes that crashed
+	Repeats   []string          `json:"repeats,omitempty"`    // the errors of the nodes that did not come back
 	Has       []string          `json:"has,omitempty"`        // the traits of its scenario
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt
@@ -125,11 +128,22 @@ func (fs Findings) Cause(anomaly string, in *Sighting) int {
 	for i, f := range fs.All {
 		explains := f.Explains(anomaly, in.LastWords, in.Until(anomaly)) && f.mayClaim(anomaly, in) &&
 			!fs.mayHide(f, anomaly, in)
-		if (explains || fs.resembles(f, anomaly, in)) && (best < 0 || slices.Compare(rank(f), rank(fs.All[best])) > 0) {
+		explains = (explains || fs.resembles(f, anomaly, in)) && !fs.stuckOtherwise(f, anomaly, in)
+		if explains && (best < 0 || slices.Compare(rank(f), rank(fs.All[best])) > 0) {
 			best = i
 		}
 	}
 	return best
+}
+
+// stuckOtherwise reports whether a system has not come back in a run, and repeats other errors
+// than in the first run of the finding.
+func (fs Findings) stuckOtherwise(f Finding, anomaly string, in *Sighting) bool {
+	if anomaly != checker.NoRecovery || in == nil || len(in.Repeats) == 0 || len(f.Runs) == 0 {
+		return false
+	}
+	first := fs.Seen(f.Runs[0])
+	return first != nil && len(first.Repeats) > 0 && !Overlap(first.Repeats, in.Repeats)
 }
 
 // mayHide reports whether a run has a harsher fault than the finding needs, and no run with that
@@ -173,7 +187,7 @@ func (fs Findings) resembles(f Finding, anomaly string, in *Sighting) bool {
 func (fs Findings) Same(i int, has []string) int {
 	f := fs.All[i]
 	for k, other := range fs.All {
-		if k == i || !other.known() {
+		if k == i || !other.known() || len(f.Runs) > 0 && fs.stuckOtherwise(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
 			continue
 		}
 		explained := func(anomaly string) bool { return other.Explains(anomaly, f.LastWords, has) }
@@ -220,6 +234,22 @@ func (f Finding) partOf(other Finding) bool {
 func sameNeeds(a, b Finding) bool {
 	ours, theirs := WithoutOptions(a.Needs), WithoutOptions(b.Needs)
 	return len(ours) > 0 && Subset(ours, theirs) && Subset(theirs, ours)
+}
+
+// LikelyNeeds returns the faults that finding i needs. While those are unknown, it returns the
+// faults that all of its runs have, if it has several.
+func (fs Findings) LikelyNeeds(i int) []string {
+	f := fs.All[i]
+	if f.known() || len(f.Runs) < 2 {
+		return OfFaults(f.Needs)
+	}
+	common := OfFaults(Essential(f.Has))
+	for _, n := range f.Runs {
+		if s := fs.Seen(n); s != nil {
+			common = slices.DeleteFunc(common, func(fault string) bool { return !slices.Contains(s.Has, fault) })
+		}
+	}
+	return common
 }
 
 // Odds estimates how many findings like finding i the hunt examines for one new cause. They are
