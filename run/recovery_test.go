@@ -66,7 +66,7 @@ func TestRun_Recovery(t *testing.T) {
 		"a long back-off": {set: []string{plain, asked, defects("deposed-late")}, want: checker.Valid},
 
 		"writes are refused": {set: []string{plain, asked, defects("wedged, leader-only")}, want: checker.Invalid,
-			why: "No recovery: the cluster still does not serve 2m1s after the last fault: all writes fail (n2: "},
+			why: "No recovery: the cluster still does not serve 2m0s after the last fault: all writes fail (n2: "},
 		"writes are refused, and the run gives up": {set: []string{plain, asked, defects("wedged")}, giveUp: time.Second,
 			want: checker.Unknown, why: "still does not serve", end: 6 * time.Second},
 		"a node hangs, and the run gives up": {set: []string{plain, asked}, then: hang("n3"), giveUp: time.Second,

@@ -163,13 +163,14 @@ func (r *Runner) client(ctx context.Context, i int) error {
 	process := r.FirstProcess + history.Process(i)
 	seat := r.first(i)
 	defer func() { seat.close() }()
-	pause := firstPause
+	pause, restarts := firstPause, make(restarts)
 	for op, ok := r.next(ctx, i, seat); ok; op, ok = r.next(ctx, i, seat) {
 		began := time.Now()
 		a, err := r.operation(seat.of(op), process, op)
 		if err != nil {
 			return err
 		}
+		rest := restarts.pause(seat.of(op).Client, op.F, a, began, r.Timeout)
 		switch {
 		case a.Kind == history.Info:
 			// The operation of the old process may still take effect, so this process is never used
@@ -182,6 +183,9 @@ func (r *Runner) client(ctx context.Context, i int) error {
 			pause = min(2*pause, r.longestPause())
 		default:
 			pause = firstPause
+		}
+		if rest -= time.Since(began); rest > 0 {
+			clock.Sleep(ctx, rest)
 		}
 	}
 	return nil

@@ -3,6 +3,9 @@ package workload
 import (
 	"context"
 	"sync"
+	"time"
+
+	"schism/history"
 )
 
 // Spared is an optional ability of a Client that must start anew after a time-out, and takes long
@@ -27,6 +30,28 @@ type Resumer interface {
 	Resume(ctx context.Context)
 	// SharesSpares reports whether Spares counts for all clients of a node together.
 	SharesSpares() bool
+}
+
+// restarts says for each kind of operation since when it has only used up one client's programs.
+type restarts map[string]time.Time
+
+// pause notes an answer, and returns the least time from the beginning of its operation to the next.
+//
+// A broken system may answer each request at once with an error that costs a new program. Starting
+// those can take all processors. So the pause is a small part of the time that this has gone on.
+func (since restarts) pause(c Client, f string, a Answer, began time.Time, timeout time.Duration) time.Duration {
+	const part, longest = 8, 4 * time.Second
+	if history.Served(a.Kind, a.Error) {
+		delete(since, f)
+		return 0
+	}
+	if slow, ok := c.(Spared); !ok || !slow.Spent() || time.Since(began) >= timeout { // the pool limits late ones
+		return 0
+	}
+	if since[f].IsZero() {
+		since[f] = began
+	}
+	return min(time.Since(since[f])/part, longest)
 }
 
 // spares are the clients that wait for their turn.

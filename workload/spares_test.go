@@ -2,6 +2,7 @@ package workload
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -90,4 +91,48 @@ func TestSpares(t *testing.T) {
 			})
 		}
 	}
+}
+
+// stopped is a program that starts at once. For a minute, each of its writes ends it.
+type stopped struct{ program }
+
+func (p *stopped) Open(context.Context) { p.setStarted(true, +1) }
+
+func (p *stopped) Do(_ context.Context, op Op) Answer {
+	at := time.Since(p.began)
+	if op.F == history.Read {
+		return Answer{Kind: history.OK}
+	}
+	if p.sent = append(p.sent, at); at > time.Minute {
+		return Answer{Kind: history.OK}
+	}
+	p.Close()
+	return Unknown(op, "not initialized")
+}
+
+// A long outage costs few new programs, even if reads succeed. A short one changes nothing.
+func TestSpares_QuickErrors(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := &programs{spares: 1, began: time.Now()}
+		kind, _ := Find("register")
+		r := &Runner{
+			Nodes: []string{"n1"}, Clients: 1, Rate: 20, Timeout: time.Second, Recorder: all,
+			Generator: kind.New(Options{Keys: 1, Mix: map[string]int{history.Read: 1, history.Write: 1}}),
+			Dial:      func(string) Client { return &stopped{program{programs: all}} },
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), 70*time.Second)
+		defer cancel()
+		r.Open(ctx)
+		if err := r.Run(ctx); err != nil {
+			t.Fatal(err)
+		}
+		before := func(t time.Duration) int {
+			n, _ := slices.BinarySearch(all.sent, t)
+			return n
+		}
+		first, outage, after := before(time.Second), before(time.Minute), len(all.sent)-before(65*time.Second)
+		if first < 5 || outage > 60 || after < 35 {
+			t.Errorf("%d writes in the first second, %d in the outage, and %d in the last five seconds", first, outage, after)
+		}
+	})
 }

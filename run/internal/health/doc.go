@@ -13,8 +13,9 @@
 //
 // A run always waits for each restarted node that has served none of the final reads. It also waits
 // for a read and a write at any node, and for each node, if it has the check recovery or if the
-// cluster was not ready for the final reads. It asks every two seconds, and no client sends its
-// load meanwhile. The writes are small, and the history has only their result.
+// cluster was not ready for the final reads. It asks every two seconds, and less often as the wait
+// grows. No client sends its load meanwhile. The writes are small, and the history has only their
+// result.
 //
 // A node is not back in these cases:
 //

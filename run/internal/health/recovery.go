@@ -143,7 +143,7 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 		case waited >= limit && had.Seconds() < LeastShare*waited.Seconds():
 			doubt = "the machine is very busy, so it may only be slow"
 		default:
-			wait.For(ctx, recoveryPoll)
+			wait.For(ctx, max(recoveryPoll, min(waited/4, limit-had))) // each round may start many client programs
 			continue
 		}
 		return outcome{failures, waited.Round(time.Second), doubt}
