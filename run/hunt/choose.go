@@ -48,10 +48,13 @@ func (h *hunt) choose(ctx context.Context, n int) (draw.Run, error) {
 	const mostSkipped = 32 * draw.GroupSize
 	one, measured, err := h.drawRun(n)
 	if errors.Is(err, draw.ErrUnfit) && measured != nil {
+		done := h.jobs.block()
 		select {
 		case <-measured:
+			done()
 			return h.choose(ctx, n)
 		case <-ctx.Done():
+			done()
 		}
 	}
 	if !errors.Is(err, draw.ErrUnfit) {

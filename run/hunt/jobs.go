@@ -20,6 +20,7 @@ type jobs struct {
 	spare     int  // how many more runs may rest
 	busy      bool // the machine has no room for a run in the place of one that rests
 	growing   bool // the machine has room for more jobs, and there may be more
+	blocked   int  // how many jobs wait for a measurement
 	changed   chan struct{}
 }
 
@@ -89,6 +90,13 @@ func (j *jobs) rest(u use) (done func()) {
 	}
 }
 
+// block keeps the jobs from growing until done is called. Jobs that wait for a measurement leave
+// the machine idle, and then all start their clusters at once.
+func (j *jobs) block() (done func()) {
+	j.change(func() { j.blocked++ })
+	return func() { j.change(func() { j.blocked-- }) }
+}
+
 // crowded reports whether the search must give a job back.
 func (j *jobs) crowded() bool {
 	j.mu.Lock()
@@ -121,9 +129,10 @@ func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, o
 			if busy++; !j.busy || taken > least {
 				busy = 0
 			}
-			j.growing = min(idle, now) >= enoughIdle && taken < most*3/4
+			roomy := min(idle, now) >= enoughIdle && j.blocked == 0
+			j.growing = roomy && taken < most*3/4
 			switch {
-			case min(idle, now) >= enoughIdle:
+			case roomy:
 				j.size = min(max(j.size, taken+max(1, int(2*idle*float64(least)))), most)
 			case max(idle, now) < leastIdle:
 				j.size = max(min(j.size, taken-1), least)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/cluster/process"
+	"schism/run/hunt/internal/draw"
 	"schism/scenario"
 )
 
@@ -35,6 +37,29 @@ func TestHunt_FillsTheMachine(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Runs that wait for the time of a failover leave the machine idle, but must not all start at once.
+func TestHunt_WaitsWithFewJobs(t *testing.T) {
+	in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Only: []string{"succession"}, Text: []byte(`
+name: store
+cluster: {runtime: process, system: plain-memory, nodes: 3}
+workload: {name: register}
+`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		h := &hunt{Space: in, o: options(t, 4), room: func() float64 { return 1 }}
+		h.o.UseIdle = true
+		h.play = func(ctx context.Context, _ *scenario.Scenario, _ string, _ *reuse) (*checker.Result, error) {
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		if err := h.run(t.Context(), &State{For: time.Minute, Seed: 1}); err != nil || h.jobs.size > 4 {
+			t.Errorf("the hunt has %d jobs; error: %v", h.jobs.size, err)
+		}
+	})
 }
 
 // The search fills an idle machine, although a finding is examined with a single run at a time.
