@@ -243,12 +243,30 @@ func (s Step) fields() (fields []any) {
 // mapping encodes a list in which each key is followed by its value.
 func mapping(fields []any) (*yaml.Node, error) {
 	n := &yaml.Node{Kind: yaml.MappingNode}
-	for _, field := range fields {
-		var encoded yaml.Node
-		if err := encoded.Encode(field); err != nil {
+	for pair := range slices.Chunk(fields, 2) {
+		value, err := encode(pair[1])
+		if err != nil {
 			return nil, err
 		}
-		n.Content = append(n.Content, &encoded)
+		n.Content = append(n.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: pair[0].(string)}, value)
+	}
+	return n, nil
+}
+
+// encode returns the node of a value. Node.Encode prints the value and parses it again. For steps,
+// it would do so at each level of their nesting.
+func encode(value any) (*yaml.Node, error) {
+	steps, nested := value.([]Step)
+	n := &yaml.Node{Kind: yaml.SequenceNode}
+	if !nested {
+		return n, n.Encode(value)
+	}
+	for _, s := range steps {
+		one, err := mapping(s.fields())
+		if err != nil {
+			return nil, err
+		}
+		n.Content = append(n.Content, one)
 	}
 	return n, nil
 }

@@ -77,20 +77,21 @@ const Eventual = "eventual"
 // loss, the first one reports it.
 func Checks() []CheckKind {
 	byModel := func(p Promise, l checker.Limits) checker.Checker { return p.Model.New(l) }
+	models := modelsByCheck()
 	simple := []string{history.ModelAppend, history.ModelCASRegister, history.ModelRegister}
 	return []CheckKind{
 		{
 			Name: Linearizable, About: "each operation took effect at one moment between its call and its answer",
-			New: byModel, Models: modelsOf(Linearizable), Live: true,
+			New: byModel, Models: models[Linearizable], Live: true,
 		}, {
 			Name: Isolation, About: "transactions satisfy the isolation level of the scenario",
-			New: isolation, Models: modelsOf(Isolation), Live: true,
+			New: isolation, Models: models[Isolation], Live: true,
 		}, {
 			Name: Delivery, About: "every acknowledged message is delivered at least once, and only sent ones are",
-			New: byModel, Models: modelsOf(Delivery), // a missing message may still come out, so it is not Live
+			New: byModel, Models: models[Delivery], // a missing message may still come out, so it is not Live
 		}, {
 			Name: Offsets, About: "each offset has one value, and consumers get the values in order, once and without a gap",
-			New: byModel, Models: modelsOf(Offsets), Live: true,
+			New: byModel, Models: models[Offsets], Live: true,
 		}, {
 			Name: "final-reads", About: "at the end all nodes have the same state, and no acknowledged write is lost",
 			New: func(p Promise, _ checker.Limits) checker.Checker { return p.settles(nodes.FinalReads{}, txn.RealTime) },

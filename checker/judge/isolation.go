@@ -43,12 +43,11 @@ func LeveledModels() (names []string) {
 // IsolationLevels are all levels, the weaker ones first.
 func IsolationLevels() []txn.Level { return txn.Isolations() }
 
-// modelsOf returns the models whose default check this is.
-func modelsOf(check string) (names []string) {
+// modelsByCheck returns the names of the models by their default check.
+func modelsByCheck() map[string][]string {
+	names := make(map[string][]string)
 	for _, m := range Models() {
-		if m.Check == check {
-			names = append(names, m.Name)
-		}
+		names[m.Check] = append(names[m.Check], m.Name)
 	}
 	return names
 }
