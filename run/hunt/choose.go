@@ -48,7 +48,7 @@ func (h *hunt) choose(ctx context.Context, n int) (draw.Run, error) {
 	const mostSkipped = 32 * draw.GroupSize
 	one, measured, err := h.drawRun(n)
 	if errors.Is(err, draw.ErrUnfit) && measured != nil {
-		done := h.jobs.block()
+		done := h.jobs.prepare()
 		select {
 		case <-measured:
 			done()

@@ -70,8 +70,9 @@
 // # Jobs and clusters
 //
 // With child processes, the number of jobs follows the machine, from one to twelve for each
-// processor. A tenth to a fifth of its time stays idle, and half of its memory free. A run whose
-// system has served no write for five seconds lends its job to another run.
+// processor. A tenth to a fifth of its time stays idle, and half of its memory free. It grows only
+// while fewer than two clusters for each processor start. A run whose system has served no write
+// for five seconds lends its job to another run.
 //
 // Starting containers often takes longer than a run, so consecutive runs share a cluster. The next
 // run gets a new one after an anomaly, a theme, or a fault that may have left something behind.

@@ -116,11 +116,18 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o.Hunt.Sparing = true
 	job := repeating
 	o.Finishing = func() func() { return h.jobs.rest(job) }
+	ready := h.jobs.prepare()
+	defer ready()
+	o.Started = func(took time.Duration) time.Duration {
+		if ready(); on == nil {
+			return took
+		}
+		return h.started(took, o.Round == 0)
+	}
 	if on != nil {
 		job = searching
 		o.Hunt.Played = on.played
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
-		o.Started = func(took time.Duration) time.Duration { return h.started(took, o.Round == 0) }
 		h.locked(func() {
 			o.StopOnAnomaly = !h.state.looksPast(s) && draw.LastRecipe(s.Nemesis) != draw.Failovers
 			o.Hunt.Hurry = h.state.Learned.usualRecovery(s)

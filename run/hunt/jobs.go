@@ -20,7 +20,7 @@ type jobs struct {
 	spare     int  // how many more runs may rest
 	busy      bool // the machine has no room for a run in the place of one that rests
 	growing   bool // the machine has room for more jobs, and there may be more
-	blocked   int  // how many jobs wait for a measurement
+	preparing int  // how many jobs wait for a measurement, or for their cluster
 	changed   chan struct{}
 }
 
@@ -90,11 +90,12 @@ func (j *jobs) rest(u use) (done func()) {
 	}
 }
 
-// block keeps the jobs from growing until done is called. Jobs that wait for a measurement leave
-// the machine idle, and then all start their clusters at once.
-func (j *jobs) block() (done func()) {
-	j.change(func() { j.blocked++ })
-	return func() { j.change(func() { j.blocked-- }) }
+// prepare counts a job as preparing until done is called. The machine does not yet show what such a
+// job will need, so the jobs grow only while few prepare. Otherwise a slow system would get so many
+// clusters at once that none becomes ready.
+func (j *jobs) prepare() (done func()) {
+	j.change(func() { j.preparing++ })
+	return sync.OnceFunc(func() { j.change(func() { j.preparing-- }) })
 }
 
 // crowded reports whether the search must give a job back.
@@ -129,11 +130,12 @@ func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, o
 			if busy++; !j.busy || taken > least {
 				busy = 0
 			}
-			roomy := min(idle, now) >= enoughIdle && j.blocked == 0
+			more := min(max(1, int(2*idle*float64(least))), 2*least-j.preparing)
+			roomy := min(idle, now) >= enoughIdle && more > 0
 			j.growing = roomy && taken < most*3/4
 			switch {
 			case roomy:
-				j.size = min(max(j.size, taken+max(1, int(2*idle*float64(least)))), most)
+				j.size = min(max(j.size, taken+more), most)
 			case max(idle, now) < leastIdle:
 				j.size = max(min(j.size, taken-1), least)
 			}

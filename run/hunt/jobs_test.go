@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/cluster"
 	"schism/cluster/process"
 	"schism/run/hunt/internal/draw"
 	"schism/scenario"
@@ -56,8 +57,25 @@ workload: {name: register}
 			<-ctx.Done()
 			return nil, ctx.Err()
 		}
-		if err := h.run(t.Context(), &State{For: time.Minute, Seed: 1}); err != nil || h.jobs.size > 4 {
+		if err := h.run(t.Context(), &State{For: time.Minute, Seed: 1}); err != nil || h.jobs.size > 6 {
 			t.Errorf("the hunt has %d jobs; error: %v", h.jobs.size, err)
+		}
+	})
+}
+
+// A cluster may wait for seconds before it needs the processors, so only a few start at a time.
+func TestHunt_StartsFewClustersAtOnce(t *testing.T) {
+	in := few(t, "name: store\ncluster: {runtime: process, system: memory, nodes: 3}", "kill")
+	synctest.Test(t, func(t *testing.T) {
+		h, starts := &hunt{Space: in, o: options(t, 4), room: func() float64 { return 1 }}, 0
+		h.play, h.o.UseIdle, h.o.Run.Binary = h.playWhole, true, "unused"
+		h.o.Run.Start = func(ctx context.Context, _ cluster.Runtime, _ cluster.Spec) (cluster.Cluster, error) {
+			h.locked(func() { starts++ })
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		if err := h.run(t.Context(), &State{For: 20 * time.Second, Seed: 1}); err != nil || starts != 4 {
+			t.Errorf("%d clusters start at once; error: %v", starts, err)
 		}
 	})
 }
