@@ -35,7 +35,7 @@ type Resumer interface {
 // restarts says for each kind of operation since when it has only used up one client's programs.
 type restarts map[string]time.Time
 
-// pause notes an answer, and returns the least time from the beginning of its operation to the next.
+// pause notes an answer, and returns the least time from the call of its operation to the next.
 //
 // A broken system may answer each request at once with an error that costs a new program. Starting
 // those can take all processors. So the pause is a small part of the time that this has gone on.

@@ -40,7 +40,7 @@ func progressOf(h *history.History) progress {
 	return p
 }
 
-// passed reports whether, before a read began, its node had shown a write that began after an event.
+// passed reports whether a node had shown a write that began after an event, before a read began.
 func (p progress) passed(read *history.Operation, event int64) bool {
 	reads := p[read.Node]
 	i := sort.Search(len(reads), func(i int) bool { return reads[i].ret > read.Call })

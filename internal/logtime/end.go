@@ -23,7 +23,7 @@ type Ending struct {
 var trouble = lazy.Regexp(`(?i)\b(e(rr|rror|rro)|wa?rn|warning|fatal|ftl|crit\w*|emerg?|panic\w*|fail\w*|cannot|` +
 	`can't|could not|unable|corrupt\w*|invalid|segmentation|abort\w*|assert\w*|\w*exception)\b|\w(?-i:Error)\b`)
 
-// MostRepeated returns the error that the end of a log repeats most. ok is false if it repeats none.
+// MostRepeated returns the error that the end of a log repeats most. ok is false without one.
 func MostRepeated(end []Ending) (most Line, ok bool) {
 	for _, e := range end {
 		if e.Error && e.Kind.Inside > 1 && (!ok || e.Kind.Inside >= most.Kind.Inside) {

@@ -65,7 +65,7 @@
 // The examiner takes the finding that it can finish soonest, and changes to one that is twice as
 // quick. It gets half of the jobs: three quarters in the last third of a hunt, and a quarter while
 // all findings are ready. Up to two of three runs of the search leave out a fault that a finding
-// needs, so that other causes can show. Until it is shrunk, that is a fault which all its runs have.
+// needs, so that other causes can show. Until it is shrunk, that is a fault of all its runs.
 //
 // # Jobs and clusters
 //
