@@ -23,7 +23,7 @@ variants:
           - load: 0/s
             meanwhile: [{wait: 100ms}, {maintain: {at: n1}}, {torn-power-loss: n1, for: 10ms}]
           - {wait: 500ms}
-    expect: {verdict: invalid, anomalies: [stale-read]}
+    expect: {verdict: invalid, anomalies: [lost-write, stale-read]}
   control:
     nemesis:
       - at: 1s
