@@ -325,7 +325,11 @@ func faultCounts(h *history.History) string {
 	}
 	var out []string
 	for _, k := range kinds {
-		out = append(out, count(n[k], k, k+"s"))
+		plural := k + "s"
+		if strings.HasSuffix(k, "s") {
+			plural = k + "es"
+		}
+		out = append(out, count(n[k], k, plural))
 	}
 	return list(out)
 }
