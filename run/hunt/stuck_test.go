@@ -96,7 +96,7 @@ func TestStuck_OtherFinding(t *testing.T) {
 	}
 }
 
-// Shrinking takes too long to tell two ways of being stuck apart, but the logs do so at once.
+// Stuck systems whose logs repeat different errors are separate findings, even before shrinking.
 func TestStuck_RepeatedErrors(t *testing.T) {
 	system, logged := buggy(on(checker.NoRecovery, "kill")), ""
 	logging := func(ctx context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
