@@ -70,6 +70,9 @@ func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFun
 	if r.o.StopAt != "" && r.journal.halted.Load() {
 		return context.WithTimeout(ctx, min(r.o.GiveUp, 3*time.Second+2*r.bounds.startup))
 	}
+	if r.o.Hunt.Guess {
+		return context.WithTimeout(ctx, max(r.o.GiveUp-r.health.Overdue(), min(r.o.GiveUp, 3*time.Second)))
+	}
 	return context.WithTimeout(ctx, r.o.GiveUp)
 }
 

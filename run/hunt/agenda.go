@@ -15,8 +15,8 @@ import (
 // looked for its control.
 func (f *Finding) ready() bool { return f.Ready || f.Examined }
 
-// next returns the finding that the hunt can finish soonest, an urgent one if there is any. It is
-// nil if all are examined, or if the time is too short to polish one.
+// next returns the free finding that the hunt can finish soonest. While any finding is urgent, it
+// takes only those. It is nil if all are examined, or if the time is too short to polish one.
 func (s *State) next() *Finding {
 	const waves = 4 // of runs, for a smaller scenario and its control
 	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool {
@@ -25,15 +25,29 @@ func (s *State) next() *Finding {
 	if slices.ContainsFunc(open, s.urgent) {
 		open = slices.DeleteFunc(open, func(f *Finding) bool { return !s.urgent(f) })
 	}
+	open = slices.DeleteFunc(open, func(f *Finding) bool { return f.doing != "" })
 	if len(open) == 0 {
 		return nil
 	}
 	return slices.MinFunc(open, func(a, b *Finding) int { return cmp.Compare(s.cost(a), s.cost(b)) })
 }
 
-// outranked reports whether another finding is worth ending the repetitions of this one.
+// underway counts the steps that go on, without those that mostly wait.
+func (s *State) underway() (steps int) {
+	for _, f := range s.Findings {
+		if f.doing != "" && !f.proving() {
+			steps++
+		}
+	}
+	return steps
+}
+
+// outranked reports whether a free finding is worth ending the repetitions of this one.
 func (s *State) outranked(f *Finding) bool {
 	other := s.next()
+	if f.proving() { // it keeps no other finding waiting
+		return false
+	}
 	if other == nil || s.urgent(other) != s.urgent(f) {
 		return other != nil && s.urgent(other)
 	}
@@ -43,6 +57,9 @@ func (s *State) outranked(f *Finding) bool {
 // urgent reports whether a finding is not ready, but has a chance to become so in this hunt.
 func (s *State) urgent(f *Finding) bool {
 	const atOnce = 4 // runs, at best
+	if f.stuck() && f.Stage <= counting && !s.lasts(stuckProof) {
+		return false
+	}
 	return !f.ready() && (f.Share > 0 || f.Missed < lastCheck) && s.lasts(s.left(f)/atOnce)
 }
 
@@ -70,11 +87,10 @@ func (s *State) cost(f *Finding) time.Duration {
 
 // left estimates the sum of the runs until a finding is ready, or if it is, until it is examined.
 func (s *State) left(f *Finding) time.Duration {
-	const proof = 3 * time.Minute // that a system is stuck
 	runs := []int{shrinkingFaults: 10, shrinkingSettings: 8, counting: 5, controlling: 5}[f.Stage]
 	switch {
-	case f.Stage == counting && f.stuck():
-		return stuckCheck * proof
+	case f.proving():
+		return stuckProof
 	case f.Stage == shrinkingFaults:
 		runs += 2 * max(0, 1+len(causes.OfFaults(f.Has))-len(f.Rejected))
 	case f.Ready && f.Stage == shrinkingSettings:
@@ -84,5 +100,9 @@ func (s *State) left(f *Finding) time.Duration {
 	if share == 0 { // what few runs have shown may need many attempts to come back
 		runs, share = runs+confirm, min(2.0/3, float64(1+len(f.Runs))/float64(3+f.Missed))
 	}
-	return time.Duration(float64(max(s.took(f), time.Second)) * float64(runs) / share)
+	left := time.Duration(float64(max(s.took(f), time.Second)) * float64(runs) / share)
+	if f.stuck() && f.Stage < counting {
+		left += stuckProof
+	}
+	return left
 }

@@ -33,6 +33,17 @@ func (s *State) cause(anomaly string, in *sighting) *Finding {
 	return nil
 }
 
+// explaining returns the finding with known needs that explains the first run of a finding which
+// has not come back yet; or nil.
+func (s *State) explaining(f *Finding) *Finding {
+	if seen := s.Seen[f.Runs[0]]; f.Share == 0 && seen != nil {
+		if known := s.cause(f.Anomalies[0], seen); known != nil && known != f && known.Stage > shrinkingFaults {
+			return known
+		}
+	}
+	return nil
+}
+
 // Suspects names the findings of which this one may be only another symptom. While its own needs
 // are unknown, each of its runs has theirs. Afterwards, they came first and need the same faults.
 func (s *State) Suspects(f *Finding) (names []string) {

@@ -122,8 +122,9 @@ nemesis: [{at: 1s, for: 1s, partition: [n1, rest]}]
 	}
 	synctest.Test(t, func(t *testing.T) {
 		h := &hunt{o: options(t, 1), jobs: newJobs(1)}
-		h.o.Run.Binary, h.o.Run.Start, h.examiner.ends.giveUp = "unused", memory.Start, time.Second
-		if r, err := h.playWhole(t.Context(), s, h.runDir(1), nil); err != nil || !seemsStuck(r) {
+		h.o.Run.Binary, h.o.Run.Start = "unused", memory.Start
+		on := &setup{ends: shortcuts{giveUp: time.Second}}
+		if r, err := h.playWhole(t.Context(), s, h.runDir(1), on); err != nil || !seemsStuck(r) {
 			t.Errorf("the run is %+v; error: %v", r, err)
 		}
 	})
@@ -148,4 +149,27 @@ func TestLoadState_OldCrash(t *testing.T) {
 			t.Errorf("the last words are %q", words)
 		}
 	}
+}
+
+// A run that only guesses does not wait again for a system that its schedule has waited for in vain.
+func TestGuess_CountsTheWaitOfTheSchedule(t *testing.T) {
+	const giveUp = 20 * time.Second
+	s, err := scenario.Parse("", []byte(`
+name: wedged
+cluster: {runtime: process, system: plain-memory, nodes: 3, options: {defects: [wedged]}}
+workload: {name: register, clients: 6, rate: 30/s, duration: 1m, stop: after-faults}
+checks: [recovery]
+nemesis: [{at: 1s, sequence: [{partition: [n1, rest], for: 1s}, {until: recovered, within: 20s}]}]
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		h, began := &hunt{o: options(t, 1), jobs: newJobs(1)}, time.Now()
+		h.o.Run.Binary, h.o.Run.Start = "unused", memory.Start
+		r, err := h.playWhole(t.Context(), s, h.runDir(1), &setup{ends: shortcuts{giveUp: giveUp, guess: true}})
+		if took := time.Since(began); err != nil || !seemsStuck(r) || took > giveUp+12*time.Second {
+			t.Errorf("after %v, the run is %+v; error: %v", took, r, err)
+		}
+	})
 }

@@ -25,7 +25,7 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 	}
 	for _, cause := range faults(now.Scenario) {
 		chances := 0
-		play := func(ctx context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+		play := func(ctx context.Context, s *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
 			r, err := play(ctx, s, dir, nil)
 			if slices.Contains(faults(s), cause) {
 				if chances++; chances%10 == 0 {

@@ -29,7 +29,8 @@
 //     (leadership.go).
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
 //     25 to 150 operations a second. The shortest time-out is eight latencies, and at least 500 ms.
-//   - The times until the first write, a start and a recovery. Later runs wait a multiple of these.
+//   - The times until the first write, a start, and a recovery of all nodes. Later runs wait a
+//     multiple of these, and a crash during a recovery waits as long for its moment.
 //     A run without a first write can prove nothing, so it ends within seconds.
 //   - That the load is too high: a kind of operation never succeeds, or the fewest jobs keep the
 //     machine busy. The next 30 runs have fewer clients, a lower rate, more keys and longer
@@ -59,13 +60,16 @@
 //  6. Reduce the settings one by one. A smaller scenario replaces the file only with its control.
 //  7. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario.
 //
-// A run needs minutes to prove that a system does not come back. So shrinking waits only seconds
-// for that, the count has four whole runs, and the control comes last.
+// A run needs minutes to prove that a system does not come back. So shrinking waits only as long as
+// a recovery usually takes, the settings stay, and four whole runs are counted before the control.
 //
-// The examiner takes the finding that it can finish soonest, and changes to one that is twice as
-// quick. It gets half of the jobs: three quarters in the last third of a hunt, and a quarter while
-// all findings are ready. Up to two of three runs of the search leave out a fault that a finding
-// needs, so that other causes can show. Until it is shrunk, that is a fault of all its runs.
+// The examiner gets half of the jobs: three quarters in the last third of a hunt, and a quarter
+// while all findings are ready. It examines one finding for every three of its jobs, besides those
+// that wait for such a proof. It takes the findings that it can finish soonest, and changes to one
+// that is twice as quick.
+//
+// Up to two of three runs of the search leave out a fault that a finding needs, so that other
+// causes can show. Until the finding is shrunk, that is a fault which all its runs have.
 //
 // # Jobs and clusters
 //

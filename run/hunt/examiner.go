@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"time"
 
 	"schism/checker"
@@ -13,8 +12,8 @@ import (
 	"schism/scenario"
 )
 
-// examiner improves the findings of a hunt, one step at a time, while the search goes on. It saves
-// the state after each step, so a resumed hunt loses at most one.
+// examiner improves the findings of a hunt, step by step, while the search goes on. It saves the
+// state after each step, so a resumed hunt loses little. Each step has its own copy of the examiner.
 //
 //  1. It looks for a scenario that shows the anomaly often. An anomaly that does not come back is
 //     still a finding, because its run proves it.
@@ -30,42 +29,83 @@ import (
 type examiner struct {
 	findings
 	host
-	jobs    *jobs
-	ends    shortcuts // of the repetitions that go on
-	tallies map[series]*tally
-	since   time.Time // the findings have been charged for the time before
-	doing   string    // for the user; the lock of the hunt guards it
+	jobs  *jobs
+	ends  shortcuts // of the repetitions that go on
+	since time.Time // the finding has been charged for the time before
 }
 
 // host is what an examiner needs of its hunt.
 type host interface {
 	locked(do func())
 	update(change func())
-	playAgain(ctx context.Context, s *scenario.Scenario, dir string) (*checker.Result, error)
+	playAgain(ctx context.Context, s *scenario.Scenario, dir string, ends shortcuts) (*checker.Result, error)
 	addRun(dir string, r *checker.Result) error
 	catchUp(ctx context.Context) error
 }
 
-// examineAll examines findings, a step at a time, until none is left or ctx ends. A later start of
-// the hunt goes on with the smallest scenario so far.
-func (e *examiner) examineAll(ctx context.Context) error {
-	defer e.locked(func() { e.doing = "" })
-	defer e.dropRuns(nil)
+// examineAll examines findings until none is left or ctx ends. A later start of the hunt goes on
+// with the smallest scenario so far.
+//
+// A step needs only a few runs at a time, and the next step needs their result. So if there are
+// many jobs, as on a slow system, several findings take their steps side by side.
+func (e *examiner) examineAll(ctx context.Context) (err error) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	over, steps := make(chan error), 0
 	for {
-		var f *Finding
-		e.update(func() {
-			e.reassign()
-			f = e.state.next()
-		})
-		if f == nil || ended(ctx) {
-			return nil
+		if f := e.admit(ctx); f != nil {
+			steps++
+			go func(own examiner) { over <- own.step(ctx, f) }(*e)
+			continue
 		}
-		if err := e.examine(ctx, f); err == nil {
-			e.dropRuns(f)
-		} else if !errors.Is(err, errLater) {
-			return err
+		if steps == 0 {
+			break
+		}
+		select {
+		case failure := <-over:
+			if steps--; failure != nil {
+				err = cmp.Or(err, failure)
+				stop()
+			}
+		case <-time.After(time.Second): // the search may have found something
 		}
 	}
+	e.locked(func() {
+		for _, f := range e.state.Findings {
+			e.dropRuns(f)
+		}
+	})
+	e.remove(e.path(trials))
+	return err
+}
+
+// admit returns the finding whose step begins now, or nil.
+func (e *examiner) admit(ctx context.Context) (f *Finding) {
+	most := e.jobs.steps()
+	e.locked(func() {
+		if !ended(ctx) && e.state.underway() < most && e.state.next() != nil {
+			e.reassign()
+			if f = e.state.next(); f != nil {
+				f.doing = "its next step"
+			}
+		}
+	})
+	return f
+}
+
+// step examines a finding that admit has returned, and then frees it.
+func (e *examiner) step(ctx context.Context, f *Finding) error {
+	err := e.examine(ctx, f)
+	if err == nil {
+		e.dropRuns(f)
+	} else if errors.Is(err, errLater) {
+		err = nil
+	}
+	e.update(func() {
+		f.doing = ""
+		e.reassign()
+	})
+	return err
 }
 
 // examine takes a finding through its next step.
@@ -98,7 +138,7 @@ func (e *examiner) startOver(f *Finding) {
 	e.remove(e.controlFile(f))
 	e.writeFirst(f)
 	e.dropRuns(f)
-	maps.DeleteFunc(e.tallies, func(s series, _ *tally) bool { return s.of == f })
+	f.tallies = nil
 }
 
 // adopt makes a scenario that of a finding, with the count and the report of its own runs.

@@ -67,7 +67,7 @@ func TestAttempt_Hangs(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {
 		h := &hunt{Space: in, o: options(t, 1)}
-		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, cluster *reuse) (*checker.Result, error) {
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, cluster *setup) (*checker.Result, error) {
 			if len(s.Nemesis) == 0 {
 				<-ctx.Done()
 				return nil, ctx.Err()
@@ -88,7 +88,7 @@ func TestExamine_QuickestFirst(t *testing.T) {
 		h := seenIn(t, system, "{pause: one, for: 1s}")
 		slow := h.state.Findings[0]
 		h.state.Seen[1].Took = 10 * time.Minute
-		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 			if slices.Contains(faults(s), "pause") && !wait.For(ctx, 10*time.Minute) {
 				return nil, ctx.Err()
 			}
@@ -121,7 +121,7 @@ func TestExamine_Budget(t *testing.T) {
 	runs, ready, system := 0, 0, buggy(on("lost-write", "kill"))
 	h := seenIn(t, system, "{pause: n1, for: 1s}, {pause: n2, for: 1s}, {kill: one, for: 1s}")
 	f := h.state.Findings[0]
-	h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+	h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		if runs++; !f.Ready {
 			ready++
 		}
@@ -132,5 +132,29 @@ func TestExamine_Budget(t *testing.T) {
 	}
 	if ready > 15 || runs > 25 || f.Failed != lastCheck || f.Control == "" {
 		t.Errorf("it is ready after %d runs, and examined after %d: %s", ready, runs, f.Often())
+	}
+}
+
+// A slow system has many jobs, and one finding cannot use them. So two take no longer than one.
+func TestExamine_SideBySide(t *testing.T) {
+	system := buggy(on("lost-write", "kill"), on("split-brain", "pause"))
+	took := func(faults ...string) (d time.Duration) {
+		synctest.Test(t, func(t *testing.T) {
+			h, began := seenIn(t, system, faults...), time.Now()
+			h.jobs.size, h.play = 20, lasting(time.Minute, system)
+			h.o.Show = func(s State) {
+				if d == 0 && !slices.ContainsFunc(s.Findings, func(f *Finding) bool { return f.Control == "" }) {
+					d = time.Since(began)
+				}
+			}
+			if err := h.examiner.examineAll(t.Context()); err != nil || len(h.state.Findings) != len(faults) {
+				t.Errorf("the findings are %v; error: %v", described(h.state), err)
+			}
+		})
+		return d
+	}
+	const kill, pause = "{kill: one, for: 1s}", "{pause: one, for: 1s}"
+	if one, two := took(kill), took(kill, pause); one == 0 || two == 0 || two > one+time.Minute {
+		t.Errorf("one finding is ready after %v, and two are after %v", one, two)
 	}
 }

@@ -102,16 +102,13 @@ func (fs findings) freeName(anomaly string) string {
 	}
 }
 
-// reassign assigns the runs again, after the hunt has learned something about a finding.
+// reassign assigns the runs again, after the hunt has learned something about a finding. A finding
+// keeps its first run while a step examines it.
 func (fs findings) reassign() {
 	s := fs.state
 	for _, f := range slices.Clone(s.Findings) {
-		seen := s.Seen[f.Runs[0]]
-		if f.Share > 0 || seen == nil {
-			continue
-		}
-		if known := s.cause(f.Anomalies[0], seen); known != nil && known.Stage > shrinkingFaults {
-			seen.Fixed = false // its other anomalies may have other causes
+		if known := s.explaining(f); known != nil && f.doing == "" {
+			s.Seen[f.Runs[0]].Fixed = false // its other anomalies may have other causes
 			fs.forget(f, known)
 		}
 	}
@@ -124,7 +121,7 @@ func (fs findings) reassign() {
 		}
 	}
 	for _, f := range s.Findings {
-		if f.Share == 0 && !f.Examined {
+		if f.Share == 0 && !f.Examined && f.doing == "" {
 			fs.simplify(f)
 		}
 	}

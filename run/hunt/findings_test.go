@@ -49,8 +49,8 @@ func TestHunt_SeveralCauses(t *testing.T) {
 			on("split-brain", "partition", "pause"), on("split-brain", "kill"), on("crashed-node", "kill")))
 		searches, repetitions := 0, 0
 		h := &hunt{Space: in, o: options(t, 1)}
-		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
-			if on != nil {
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			if on.reuse != nil {
 				searches++
 			} else if repetitions++; repetitions > searches+1 {
 				t.Errorf("%d repetitions, but only %d runs of the search", repetitions, searches)
@@ -173,8 +173,8 @@ func TestHunt_DoesNotComeBack(t *testing.T) {
 	in := fixed(t)
 	synctest.Test(t, func(t *testing.T) {
 		h := &hunt{Space: in, o: options(t, 1)}
-		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, cluster *reuse) (*checker.Result, error) {
-			if cluster == nil {
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, cluster *setup) (*checker.Result, error) {
+			if cluster.reuse == nil {
 				time.Sleep(time.Second / 10)
 				return nil, os.ErrDeadlineExceeded // repetitions without a verdict do not end the hunt
 			}
@@ -206,8 +206,8 @@ func TestHunt_Killed(t *testing.T) {
 			checkResumed(t, &hunt{Space: in, o: o})
 		}
 		system := buggy(on("lost-write", "kill"), on("split-brain", "partition", "pause"))
-		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
-			if on == nil {
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			if on.reuse == nil {
 				return system(ctx, s, dir, on)
 			}
 			defer die()

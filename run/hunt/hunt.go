@@ -73,9 +73,14 @@ type hunt struct {
 	failures int                // runs of the search in a row without a verdict
 }
 
-// player runs a scenario once, in a directory that it creates. on is nil if the run repeats a
-// finding. It then has a cluster for itself.
-type player func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error)
+// player runs a scenario once, in a directory that it creates.
+type player func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error)
+
+// setup says how a run differs from one of `schism run`.
+type setup struct {
+	*reuse           // the cluster that runs of the search share; nil: the run repeats a finding
+	ends   shortcuts // of a repetition
+}
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
 func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error {
@@ -110,7 +115,7 @@ func (s *State) base(on cluster.Runtime, flat bool) draw.Base {
 }
 
 // playWhole is the player of real runs. Repetitions run as `schism run` would run their file.
-func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	o.Hunt.Sparing = true
@@ -119,13 +124,14 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	ready := h.jobs.prepare()
 	defer ready()
 	o.Started = func(took time.Duration) time.Duration {
-		if ready(); on == nil {
+		if ready(); on.reuse == nil {
 			return took
 		}
 		return h.started(took, o.Round == 0)
 	}
-	if on != nil {
+	if on.reuse != nil {
 		job = searching
+		o.Hunt.Recovered = func(took time.Duration) { h.locked(func() { h.state.Learned.Pace.learnRecovery(took) }) }
 		o.Hunt.Played = on.played
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		h.locked(func() {
@@ -133,7 +139,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 			o.Hunt.Hurry = h.state.Learned.usualRecovery(s)
 		})
 	} else {
-		o.StopAt, o.GiveUp = h.examiner.ends.anomaly, h.examiner.ends.giveUp
+		o.StopAt, o.GiveUp, o.Hunt.Guess = on.ends.anomaly, on.ends.giveUp, on.ends.guess
 	}
 	outcome, err := run.Run(ctx, s, o)
 	if err != nil {
@@ -233,7 +239,7 @@ func (h *hunt) catchUp(ctx context.Context) (err error) {
 }
 
 // once plays a scenario.
-func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 	h.playing.Store(dir, time.Now())
 	defer h.playing.Delete(dir)
 	return h.play(ctx, s, dir, on)

@@ -75,7 +75,7 @@ type bug func(s *scenario.Scenario, kind, around string) string
 
 // buggy returns a system with bugs. The faults after the first anomaly do not strike.
 func buggy(bugs ...bug) player {
-	return func(_ context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+	return func(_ context.Context, s *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
 		run, err := history.MakeRunDir(dir)
 		if err != nil {
 			return nil, err
@@ -150,7 +150,7 @@ func described(s *State) (all []string) {
 
 // lasting lets the runs of a system take virtual time.
 func lasting(d time.Duration, play player) player {
-	return func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+	return func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		time.Sleep(d)
 		return play(ctx, s, dir, on)
 	}
@@ -165,8 +165,8 @@ func TestHunt_FindsAndShrinks(t *testing.T) {
 	in := few(t, store, "kill", "partition")
 	synctest.Test(t, func(t *testing.T) {
 		o, play := options(t, 2), lasting(time.Second, play)
-		slowSearch := func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
-			if on != nil {
+		slowSearch := func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			if on.reuse != nil {
 				time.Sleep(time.Minute)
 			}
 			return play(ctx, s, dir, on)
@@ -266,7 +266,7 @@ func TestHunt_NoVolume(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	refused, valid := 0, 0
-	play := func(_ context.Context, s *scenario.Scenario, _ string, _ *reuse) (*checker.Result, error) {
+	play := func(_ context.Context, s *scenario.Scenario, _ string, _ *setup) (*checker.Result, error) {
 		if s.Nemesis.OnDisk() {
 			refused++
 			return nil, cluster.ErrNoVolume

@@ -49,6 +49,23 @@ func (j *jobs) share(u use) int {
 	return j.size
 }
 
+// steps returns how many findings the repetitions can serve at a time. A step has about three runs.
+func (j *jobs) steps() int {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return max(1, (j.share(repeating)+1)/3)
+}
+
+// urge sets the urgency.
+func (j *jobs) urge(urgency int) {
+	j.mu.Lock()
+	same := j.urgency == urgency
+	j.mu.Unlock()
+	if !same {
+		j.change(func() { j.urgency = urgency })
+	}
+}
+
 // take takes a job if one is free.
 func (j *jobs) take(u use) (ok bool) {
 	j.mu.Lock()

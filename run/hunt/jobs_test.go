@@ -25,7 +25,7 @@ func TestHunt_FillsTheMachine(t *testing.T) {
 				h.locked(func() { idle, last = max(0, 1-needs*float64(running)), running })
 				return idle
 			}
-			h.play = func(context.Context, *scenario.Scenario, string, *reuse) (*checker.Result, error) {
+			h.play = func(context.Context, *scenario.Scenario, string, *setup) (*checker.Result, error) {
 				h.locked(func() { running++ })
 				defer h.locked(func() { running-- })
 				time.Sleep(29500 * time.Millisecond)
@@ -53,7 +53,7 @@ workload: {name: register}
 	synctest.Test(t, func(t *testing.T) {
 		h := &hunt{Space: in, o: options(t, 4), room: func() float64 { return 1 }}
 		h.o.UseIdle = true
-		h.play = func(ctx context.Context, _ *scenario.Scenario, _ string, _ *reuse) (*checker.Result, error) {
+		h.play = func(ctx context.Context, _ *scenario.Scenario, _ string, _ *setup) (*checker.Result, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()
 		}
@@ -159,8 +159,8 @@ func TestRepeat_SlowRun(t *testing.T) {
 		system := lasting(time.Second, buggy(on("lost-write", "kill")))
 		h := seenIn(t, system, "{kill: one, for: 1s}")
 		h.jobs.size = 4
-		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
-			if dir == h.examiner.trialDir(0) {
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			if dir == h.examiner.trialDir(h.state.Findings[0], 0) {
 				<-ctx.Done()
 				return nil, ctx.Err()
 			}

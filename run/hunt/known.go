@@ -174,7 +174,7 @@ func (h *hunt) nextRetrial(all []*retrial) (next *retrial, i int) {
 
 func (h *hunt) retry(ctx context.Context, r *retrial, dir string) {
 	began := time.Now()
-	result, err := h.once(ctx, r.scenario.Scenario, dir, nil)
+	result, err := h.once(ctx, r.scenario.Scenario, dir, new(setup))
 	if ended(ctx) && !troubled(result) {
 		return
 	} else if err != nil {

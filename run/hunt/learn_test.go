@@ -53,7 +53,7 @@ func TestHunt_DoesNotStartOnDisks(t *testing.T) {
 	in := few(t, "name: store\ncluster: {nodes: 3}\nworkload: {name: register}", "kill", "power-loss", "full-disk")
 	synctest.Test(t, func(t *testing.T) {
 		h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: time.Minute, Seed: 1}
-		h.play = func(_ context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+		h.play = func(_ context.Context, s *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
 			time.Sleep(time.Second)
 			if s.Nemesis.OnDisk() {
 				return nil, errors.New("node n1 exited during startup")
@@ -76,7 +76,7 @@ func TestHunt_RunDoesNotEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, said := &hunt{Space: in, o: options(t, 1)}, ""
 		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }
-		h.play = func(ctx context.Context, _ *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+		h.play = func(ctx context.Context, _ *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
 			run, err := history.MakeRunDir(dir)
 			if err == nil {
 				err = os.WriteFile(run.Log(), []byte("schism\nwaiting for n2\n"), 0o644)
@@ -132,7 +132,7 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 			if err != nil {
 				t.Fatal(err)
 			}
-			if r, err := h.playWhole(t.Context(), s, h.runDir(n), on); err != nil || r.Verdict != checker.Valid {
+			if r, err := h.playWhole(t.Context(), s, h.runDir(n), &setup{reuse: on}); err != nil || r.Verdict != checker.Valid {
 				t.Errorf("%s: %v, %+v", fault, err, r)
 			}
 		}
@@ -146,12 +146,14 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 	})
 }
 
-// The wait for a recovery grows if the system came back only after it, and not if it never did.
+// The wait for a recovery is long until the hunt has timed one. It grows if the system came back only
+// after it, and not if it never did.
 func TestHunt_SlowRecovery(t *testing.T) {
 	h := &hunt{Space: fixed(t), o: options(t, 1), state: &State{Seed: 1}}
 	late := []checker.Worth{{Code: history.CodeLateRecovery}}
 	var waits []time.Duration
-	for _, verdict := range []checker.Verdict{checker.Invalid, checker.Vacuous, checker.Valid} {
+	verdicts := []checker.Verdict{checker.Valid, checker.Invalid, checker.Vacuous, checker.Valid, checker.Valid}
+	for i, verdict := range verdicts {
 		h.state.Learned.Turns = nil // the same run each time
 		s, err := h.choose(t.Context(), 1)
 		if err != nil {
@@ -160,8 +162,10 @@ func TestHunt_SlowRecovery(t *testing.T) {
 		steps := s.Nemesis[0].Steps
 		waits = append(waits, steps[len(steps)-1].For-s.Workload.Timeout)
 		h.learn(s.Scenario, &checker.Result{Verdict: verdict, Worth: late})
+		h.state.Learned.Pace.learnRecovery([]time.Duration{1, 1, 1, 9, 1}[i] * time.Second)
 	}
-	if want := []time.Duration{4 * time.Second, 4 * time.Second, 8 * time.Second}; !slices.Equal(waits, want) {
+	const s = time.Second
+	if want := []time.Duration{30 * s, 4 * s, 4 * s, 8 * s, 18 * s}; !slices.Equal(waits, want) {
 		t.Errorf("the runs wait %v, want %v", waits, want)
 	}
 }

@@ -47,8 +47,9 @@ func hunted(t *testing.T, state *State, play player, dir string) string {
 	t.Helper()
 	h := &hunt{Space: surveyOf(t, state.base(nil, false)), o: options(t, 2)}
 	h.o.Dir = cmp.Or(dir, h.o.Dir)
-	h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
-		return lasting(map[bool]time.Duration{true: time.Second, false: 20 * time.Second}[on == nil], play)(ctx, s, dir, on)
+	h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+		return lasting(map[bool]time.Duration{true: time.Second, false: 20 * time.Second}[on.reuse == nil], play)(
+			ctx, s, dir, on)
 	}
 	synctest.Test(t, func(t *testing.T) {
 		if err := h.run(t.Context(), state); err != nil {

@@ -41,6 +41,7 @@ func TestOpening(t *testing.T) {
 	near := func(got, want time.Duration) bool { return want <= got && got < 2*want }
 	const election, capacity = 300 * time.Millisecond, 3 * float64(time.Second/memory.Latency)
 	if l := state.Learned; !near(l.Leader.Failover, election) || !near(l.Leader.AfterCut, election) ||
+		l.Pace.Recovery == 0 || l.Pace.Recovery > 4*time.Second ||
 		!near(l.Pace.Latency, memory.Latency) || l.Pace.Capacity < capacity/2 || l.Pace.Capacity > capacity {
 		t.Errorf("the hunt has learned %+v and %+v", l.Leader, l.Pace)
 	}
@@ -58,7 +59,7 @@ func TestOpening_EachWorkload(t *testing.T) {
 	var mu sync.Mutex
 	var workloads []string
 	bursting, others := 0, 0
-	h.play = func(_ context.Context, s *scenario.Scenario, _ string, _ *reuse) (*checker.Result, error) {
+	h.play = func(_ context.Context, s *scenario.Scenario, _ string, _ *setup) (*checker.Result, error) {
 		count := func(by int) {
 			mu.Lock()
 			defer mu.Unlock()

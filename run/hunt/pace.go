@@ -48,6 +48,12 @@ func (p *pace) learnLatency(h *history.History) {
 	}
 }
 
+// learnRecovery notes how long the system has needed to be back after a fault. The figure rises at
+// once and falls slowly, because most faults leave little to recover from.
+func (p *pace) learnRecovery(took time.Duration) {
+	p.Recovery = max(took, (15*p.Recovery+took)/16, time.Millisecond).Round(time.Millisecond)
+}
+
 // learnCapacity reads a run at full speed. It says what it has learned the first time.
 func (p *pace) learnCapacity(h *history.History) string {
 	struck := h.Struck()

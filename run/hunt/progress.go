@@ -27,8 +27,10 @@ func (h *hunt) sayProgress(ctx context.Context) {
 		slow := h.slowest()
 		h.update(func() {
 			lines := []string{"searching; " + cmp.Or(h.state.Counts(), "no run is over yet")}
-			if h.examiner.doing != "" {
-				lines = append(lines, "trying "+h.examiner.doing)
+			for _, f := range h.state.Findings {
+				if f.doing != "" {
+					lines = append(lines, "trying "+f.Name+": "+f.doing)
+				}
 			}
 			h.o.Say("%s", strings.Join(append(lines, slow...), "\n  "))
 		})

@@ -68,7 +68,7 @@ func TestRecipes_VacuousAndUnused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, said := &hunt{Space: in, o: options(t, 1)}, ""
 		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }
-		h.play = lasting(time.Second, func(context.Context, *scenario.Scenario, string, *reuse) (*checker.Result, error) {
+		h.play = lasting(time.Second, func(context.Context, *scenario.Scenario, string, *setup) (*checker.Result, error) {
 			return &checker.Result{Verdict: checker.Vacuous}, nil
 		})
 		state := &State{For: 3500 * time.Millisecond, Seed: 1}

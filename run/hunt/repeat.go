@@ -67,7 +67,6 @@ func (t tally) missing(enough, times int) int {
 // series names runs that count together: those of one scenario, whichever step needed them. So a
 // step that had to wait goes on where it was, and a control has the runs that kept its fault.
 type series struct {
-	of    *Finding
 	text  string
 	apart string
 	guess bool
@@ -80,27 +79,23 @@ func (e *examiner) tallyOf(f *Finding, s *scenario.Scenario) (*tally, error) {
 		return nil, err
 	}
 	text, err := c.WithoutUnusedNames()
-	key := series{f, string(text), e.ends.apart, e.ends.guess}
-	if e.tallies == nil {
-		e.tallies = make(map[series]*tally)
+	key := series{string(text), e.ends.apart, e.ends.guess}
+	if f.tallies == nil {
+		f.tallies = make(map[series]*tally)
 	}
-	if e.tallies[key] == nil {
-		e.tallies[key] = &tally{latest: make(map[string]*checker.Result), times: make(map[string]int)}
+	if f.tallies[key] == nil {
+		f.tallies[key] = &tally{latest: make(map[string]*checker.Result), times: make(map[string]int)}
 	}
-	return e.tallies[key], err
+	return f.tallies[key], err
 }
 
-// dropRuns removes the files of the repetitions of a finding, or of all if f is nil. The runs
-// still count.
+// dropRuns removes the files of the repetitions of a finding. The runs still count.
 func (e *examiner) dropRuns(f *Finding) {
-	for s, t := range e.tallies {
-		if t.last != nil && (f == nil || s.of == f) {
+	for _, t := range f.tallies {
+		if t.last != nil {
 			e.remove(t.dir)
 			t.last, t.dir = nil, ""
 		}
-	}
-	if f == nil {
-		e.remove(e.path(trials))
 	}
 }
 
@@ -136,7 +131,7 @@ func (e *examiner) repeat(
 		return tally{}, err
 	}
 	e.locked(func() {
-		e.doing, e.since, t.wanted, t.lastWords = f.Name+": "+why, time.Now(), f.Anomalies[0], f.LastWords
+		f.doing, e.since, t.wanted, t.lastWords = why, time.Now(), f.Anomalies[0], f.LastWords
 		if patience := e.state.patience(f); !f.stuck() && patience > 0 { // another bug may leave the system stuck
 			e.ends.giveUp = max(patience, 5*e.state.Learned.usualRecovery(s))
 		}
@@ -157,7 +152,7 @@ func (e *examiner) repeat(
 		changed := e.jobs.next()
 		if running < more(*t) && e.jobs.take(repeating) {
 			err = e.catchUp(ctx)
-			go func(i int) { over <- e.try(needed, s, e.trialDir(i)) }(begun)
+			go func(i int) { over <- e.try(needed, s, e.trialDir(f, i)) }(begun)
 			begun, running = begun+1, running+1
 			continue
 		}
@@ -177,16 +172,16 @@ func (e *examiner) repeat(
 	return *t, err
 }
 
-// mustWait charges a finding for its time, and reports whether another one comes first now.
+// mustWait charges a finding for its time. It reports whether another finding needs its place now,
+// or has turned out to explain it.
 func (e *examiner) mustWait(f *Finding) (yes bool) {
-	urgency := 0
+	urgency, most := 0, e.jobs.steps()
 	e.locked(func() {
 		f.Spent, e.since = f.Spent+time.Since(e.since), time.Now()
-		yes, urgency = e.state.outranked(f), e.state.urgency()
+		yes = e.state.underway() >= most && e.state.outranked(f) || e.state.explaining(f) != nil
+		urgency = e.state.urgency()
 	})
-	if urgency != e.jobs.urgency { // only the examiner changes it
-		e.jobs.change(func() { e.jobs.urgency = urgency })
-	}
+	e.jobs.urge(urgency)
 	return yes
 }
 
@@ -201,7 +196,7 @@ func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir string) tr
 		return trial{dir: dir}
 	}
 	began := time.Now()
-	r, err := e.playAgain(ctx, s, dir)
+	r, err := e.playAgain(ctx, s, dir, e.ends)
 	if err != nil && !ended(ctx) {
 		e.o.Say("! a repetition has no verdict: %v", err)
 	}
@@ -284,4 +279,6 @@ func (t *tally) add(r *checker.Result, anomalies []string) bool {
 const trials = "trials"
 
 // trialDir is the directory of one of the repetitions of a scenario.
-func (e *examiner) trialDir(i int) string { return filepath.Join(e.o.Dir, trials, strconv.Itoa(i)) }
+func (e *examiner) trialDir(f *Finding, i int) string {
+	return filepath.Join(e.o.Dir, trials, f.Name+"."+strconv.Itoa(i))
+}

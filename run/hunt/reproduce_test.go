@@ -90,7 +90,7 @@ func TestComeBack_ShorterRun(t *testing.T) {
 		f, short := h.state.Findings[0], h.state.Seen[2]
 		f.Runs, h.state.Seen[1].Took, short.Took = f.Runs[:1], time.Hour, time.Second
 		delete(h.state.Seen, 2)
-		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 			if slices.Contains(faults(s), "pause") && !wait.For(ctx, time.Hour) {
 				return nil, ctx.Err()
 			}
@@ -121,7 +121,7 @@ func TestComeBack_Luck(t *testing.T) {
 		}
 		return ""
 	})
-	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		runs.Add(1)
 		return system(ctx, s, dir, on)
 	}, "{pause: one, meanwhile: [{kill: n1, for: 1s}]}")
@@ -139,7 +139,7 @@ func TestComeBack_Luck(t *testing.T) {
 func TestComeBack_BusyMachine(t *testing.T) {
 	var calm atomic.Int64 // runs without faults
 	system := buggy(on("lost-write", "kill"))
-	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		r, err := system(ctx, s, dir, on)
 		if len(s.Nemesis) == 0 && calm.Add(1) <= confirm {
 			r = &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "lost-write"}}}

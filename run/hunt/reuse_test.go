@@ -129,7 +129,7 @@ func TestNeedsNewCluster_NamedKey(t *testing.T) {
 func TestHunt_EarlierRuns(t *testing.T) {
 	var past []string // the faults that the cluster has had
 	played := 0
-	play := func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+	play := func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		if on.cluster == nil {
 			past = nil
 		} else if s.Nemesis.OnDisk() {

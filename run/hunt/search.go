@@ -71,7 +71,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	}
 	h.locked(func() { h.running[n] = one.Recipe.Name })
 	earlier, began := on.runs, time.Now()
-	r, err := h.once(ctx, s, h.runDir(n), on)
+	r, err := h.once(ctx, s, h.runDir(n), &setup{reuse: on})
 	h.ahead.Add(int64(time.Since(began)))
 	if ended(ctx) && !troubled(r) {
 		h.update(func() { h.state.Cut = n })
@@ -117,9 +117,11 @@ func (h *hunt) historyOf(n int) *history.History {
 }
 
 // playAgain plays a scenario for the examiner.
-func (h *hunt) playAgain(ctx context.Context, s *scenario.Scenario, dir string) (*checker.Result, error) {
+func (h *hunt) playAgain(ctx context.Context, s *scenario.Scenario, dir string, ends shortcuts) (
+	*checker.Result, error,
+) {
 	began := time.Now()
-	r, err := h.once(ctx, s, dir, nil)
+	r, err := h.once(ctx, s, dir, &setup{ends: ends})
 	h.ahead.Add(-int64(time.Since(began)))
 	return r, err
 }

@@ -64,23 +64,34 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 	if f.Stage == shrinkingFaults && !f.Rechecked {
 		return e.recheck(ctx, f, now)
 	}
-	has, same := causes.Essential(e.traits(now)), -1
-	e.locked(func() { same = e.state.causes().Same(slices.Index(e.state.Findings, f), has) })
-	if same >= 0 && !f.Split { // the other finding must not hide a second cause
+	has, split := causes.Essential(e.traits(now)), false
+	e.update(func() {
+		switch same := e.state.causes().Same(slices.Index(e.state.Findings, f), has); {
+		case same < 0:
+			f.endStage(has)
+		case f.Split:
+			e.merge(f, e.state.Findings[same])
+		default: // the other finding must not hide a second cause
+			split = true
+		}
+	})
+	if split {
 		return e.split(ctx, f, has)
 	}
-	e.update(func() {
-		if same >= 0 {
-			e.merge(f, e.state.Findings[same])
-			return
-		}
-		f.Needs = has
-		if f.Stage == shrinkingFaults {
-			f.Needs = causes.WithoutOptions(has)
-		}
-		f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
-	})
 	return nil
+}
+
+// endStage ends a stage of shrinking, after which the scenario has these traits. A stuck system
+// keeps its settings: a smaller scenario would need minutes for another proof.
+func (f *Finding) endStage(has []string) {
+	f.Needs = has
+	if f.Stage == shrinkingFaults {
+		f.Needs = causes.WithoutOptions(has)
+	}
+	f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
+	if f.stuck() {
+		f.Stage = counting
+	}
 }
 
 // patience returns how long a run of a smaller scenario may take; 0: there is no limit. Without one

@@ -14,7 +14,7 @@ import (
 
 // atEnd returns a system whose lost writes show only when all faults are over.
 func atEnd(loses func(kinds []string) bool) player {
-	return func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+	return func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		left := len(faults(s))
 		return buggy(func(s *scenario.Scenario, _, _ string) string {
 			if left--; left == 0 && loses(faults(s)) {
@@ -59,7 +59,7 @@ func TestExamine_OneAnomaly(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			system := atEnd(c.loses)
-			h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *reuse) (*checker.Result, error) {
+			h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 				r, err := system(ctx, s, dir, on)
 				if len(faults(s)) == 0 && c.loses(nil) {
 					r.Verdict, r.Anomalies = checker.Invalid, []checker.Anomaly{{Name: "lost-write"}}

@@ -125,6 +125,9 @@ type Finding struct {
 	Tested []string `json:"tested,omitempty"`
 	// Rejected are the changes that were tried in vain in this stage.
 	Rejected []Attempt `json:"rejected,omitempty"`
+
+	doing   string            // what the step that examines it now tries; empty: there is no such step
+	tallies map[series]*tally // of its repetitions; only that step uses them
 }
 
 // The stages of an examination. Faults and features come first, because they set causes apart.

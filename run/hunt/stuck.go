@@ -20,6 +20,12 @@ import (
 // stuckCheck is how often the smallest scenario of such a finding runs.
 const stuckCheck = 4
 
+// stuckProof is about how long a run needs to prove that a system is stuck.
+const stuckProof = 3 * time.Minute
+
+// proving reports whether the next step of a finding mostly waits for that proof.
+func (f *Finding) proving() bool { return f.stuck() && f.Stage == counting }
+
 // stuck reports whether the finding is a system or a node that runs, but does not serve again.
 func (f *Finding) stuck() bool { return len(f.Anomalies) > 0 && f.Anomalies[0] == checker.NoRecovery }
 
@@ -28,8 +34,16 @@ func seemsStuck(r *checker.Result) bool { return slices.Contains(r.IncidentKinds
 
 // usualRecovery returns a time in which the system comes back if it is not stuck.
 func (l *experience) usualRecovery(s *scenario.Scenario) time.Duration {
-	usual := max(3*time.Second, 4*l.Leader.Failover, 2*l.Leader.AfterCut, 6*s.ElectionTimeout(), 2*l.Startup)
-	return (usual << l.Slower).Round(time.Second)
+	usual := max(3*time.Second, 4*l.Leader.Failover, 6*s.ElectionTimeout(), 2*l.Startup)
+	return max(usual<<l.Slower, 2*l.Leader.AfterCut, 2*l.Pace.Recovery).Round(time.Second)
+}
+
+// lastFault returns when the last fault of a run ended.
+func lastFault(past *history.History) (end time.Duration) {
+	for _, f := range past.Struck() {
+		end = max(end, f.Start, f.End)
+	}
+	return end
 }
 
 // repeatedErrors returns the error that each node repeats most at the end of a run, without its

@@ -23,11 +23,11 @@ import (
 // forever it never comes back, and after the fault long only late. whole counts the long waits.
 func stuckAfter(t *testing.T, forever, long string) (h *hunt, whole *int) {
 	system, whole := buggy(on(checker.NoRecovery, forever)), new(int)
-	h = seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+	h = seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		r, err := system(ctx, s, dir, nil)
 		time.Sleep(time.Second)
 		switch stuck := len(r.Anomalies) > 0; {
-		case h != nil && h.examiner.ends.giveUp > 0 && (stuck || causes.Subset([]string{long}, faults(s))):
+		case on != nil && on.ends.giveUp > 0 && (stuck || causes.Subset([]string{long}, faults(s))):
 			return &checker.Result{IncidentKinds: []string{history.NoService}}, err
 		case stuck:
 			*whole++
@@ -85,9 +85,9 @@ func TestStuck_OnlySlow(t *testing.T) {
 func TestStuck_OtherFinding(t *testing.T) {
 	h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}")
 	h.state.Seen[1].Took = 10 * time.Second
-	h.play = func(context.Context, *scenario.Scenario, string, *reuse) (*checker.Result, error) {
-		if h.examiner.ends.giveUp < 20*time.Second || h.examiner.ends.giveUp > 30*time.Second {
-			t.Errorf("a repetition gives up after %v", h.examiner.ends.giveUp)
+	h.play = func(_ context.Context, _ *scenario.Scenario, _ string, on *setup) (*checker.Result, error) {
+		if on.ends.giveUp < 20*time.Second || on.ends.giveUp > 30*time.Second {
+			t.Errorf("a repetition gives up after %v", on.ends.giveUp)
 		}
 		return &checker.Result{IncidentKinds: []string{history.NoService}}, nil
 	}
@@ -99,7 +99,7 @@ func TestStuck_OtherFinding(t *testing.T) {
 // Stuck systems whose logs repeat different errors are separate findings, even before shrinking.
 func TestStuck_RepeatedErrors(t *testing.T) {
 	system, logged := buggy(on(checker.NoRecovery, "kill")), ""
-	logging := func(ctx context.Context, s *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+	logging := func(ctx context.Context, s *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
 		r, err := system(ctx, s, dir, nil)
 		log := logline.File(dir, "n1")
 		return r, errors.Join(err, os.MkdirAll(filepath.Dir(log), 0o755),
@@ -135,4 +135,43 @@ func TestStuck_AvoidedBeforeShrinking(t *testing.T) {
 	if kinds := avoided(); !slices.Contains(kinds, "kill") || slices.Contains(kinds, "pause") {
 		t.Errorf("after two runs, the search avoids %v", kinds)
 	}
+}
+
+// An outage that has never ended is no finding beside the stuck system.
+func TestStuck_Outage(t *testing.T) {
+	stuck := buggy(on(checker.NoRecovery, "kill"))
+	h := seenIn(t, stuck)
+	both := buggy(on(checker.Unavailable, "kill"), on(checker.NoRecovery, "kill"))
+	for _, system := range []player{both, stuck, both} {
+		see(t, h, system, "{kill: n1, for: 1s}")
+	}
+	if all := h.state.Findings; len(all) != 1 || !all[0].stuck() || len(all[0].Runs) != 3 {
+		t.Errorf("the findings are %v", described(h.state))
+	}
+}
+
+// While runs wait minutes for the proof that a system is stuck, another finding gets ready.
+func TestStuck_ProofKeepsNoFindingWaiting(t *testing.T) {
+	system := buggy(on(checker.NoRecovery, "kill"), on("lost-write", "pause"))
+	synctest.Test(t, func(t *testing.T) {
+		h := seenIn(t, system, "{kill: n1, for: 1s}")
+		stuck, proofs := h.state.Findings[0], 0
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			if on.ends.apart == "count" && slices.Contains(faults(s), "kill") {
+				h.locked(func() { proofs++ })
+				defer h.jobs.rest(repeating)()
+				time.Sleep(stuckProof)
+			}
+			return lasting(time.Second, system)(ctx, s, dir, on)
+		}
+		time.AfterFunc(time.Minute, func() { see(t, h, system, "{pause: one, for: 1s}") })
+		h.o.Show = func(s State) {
+			if stuck.Stage > counting && (len(s.Findings) < 2 || s.Findings[1].Control == "") {
+				t.Errorf("after the proof, the findings are %v", described(&s))
+			}
+		}
+		if err := h.examiner.examineAll(t.Context()); err != nil || stuck.Control == "" || proofs != stuckCheck {
+			t.Errorf("after %d proofs: %s %v", proofs, stuck.Often(), err)
+		}
+	})
 }

@@ -114,6 +114,10 @@ func (s *State) news(r *checker.Result) (names []string) {
 			names = append(names, c.Name)
 		}
 	}
+	outage, stuck := slices.Index(names, checker.Unavailable), slices.Index(names, checker.NoRecovery)
+	if 0 <= outage && outage < stuck { // the outage has never ended, so the finding is a stuck system
+		names[outage], names[stuck] = names[stuck], names[outage]
+	}
 	return names
 }
 
@@ -142,7 +146,11 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 		seen.Earlier = append(seen.Earlier, before)
 	}
 	if slices.Contains(seen.Anomalies, checker.NoRecovery) {
-		seen.Repeats = repeatedErrors(h.runDir(n), h.historyOf(n))
+		past := h.historyOf(n)
+		seen.Repeats = repeatedErrors(h.runDir(n), past)
+		if s, err := h.Parse(); err == nil { // repetitions do not wait for the proof
+			h.locked(func() { seen.Took = min(seen.Took, lastFault(past)+h.state.Learned.usualRecovery(s)) })
+		}
 	}
 	h.findings().addTraits(seen, n, r)
 	return seen

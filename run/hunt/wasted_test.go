@@ -29,7 +29,7 @@ func TestHunt_TestedLittle(t *testing.T) {
 		defer stop()
 		h, said := &hunt{Space: in, o: options(t, 1)}, ""
 		h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format+"\n", args...) }
-		h.play = func(_ context.Context, _ *scenario.Scenario, dir string, _ *reuse) (*checker.Result, error) {
+		h.play = func(_ context.Context, _ *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
 			n, _ := strconv.Atoi(filepath.Base(dir))
 			switch err := os.MkdirAll(dir, 0o755); {
 			case n == 1 || err != nil:

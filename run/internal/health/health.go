@@ -25,9 +25,10 @@ type Monitor struct {
 	Readers, Writers []string      // the nodes at which clients may read, and write
 	Slowest          time.Duration // of the system's start and of its time-outs
 
-	Crashed   func(node string) bool // reports whether a node has ever exited by itself
-	Disturbed func() bool            // something has happened to the cluster that no fault ordered
-	Share     func() float64         // the share of a processor that a busy process gets; 1 if idle
+	Crashed   func(node string) bool   // reports whether a node has ever exited by itself
+	Disturbed func() bool              // something has happened to the cluster that no fault ordered
+	Share     func() float64           // the share of a processor that a busy process gets; 1 if idle
+	Recovered func(took time.Duration) // hears how long each recovery of the schedule took; may be nil
 
 	Service
 }
@@ -100,7 +101,20 @@ func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 		return "", fmt.Errorf("%s has exited", members[i])
 	}
 	late := m.notFollowing(ctx) // ranks second, because a time-out between two polls also sets it
-	return cmp.Or(m.notResumed(m.at(reads), m.at(writes)), late), nil
+	missing = cmp.Or(m.notResumed(m.at(reads), m.at(writes)), late)
+	if took := m.sinceFault(); missing == "" && took > 0 && m.Recovered != nil {
+		m.Recovered(took)
+	}
+	return missing, nil
+}
+
+// Overdue returns for how long after the last fault the clients have waited in vain for a write, or
+// for a member to serve again. It is 0 if the system is back.
+func (m *Monitor) Overdue() time.Duration {
+	if m.back(m.at(reads), m.at(writes)) {
+		return 0
+	}
+	return m.sinceFault()
 }
 
 // Unserved reports whether a member has not served since the last fault what it served before the

@@ -37,6 +37,8 @@ type Service struct {
 	kinds   map[kind]*served
 	faulted bool
 	fault   time.Duration         // time of the last event of a fault
+	changed time.Duration         // the same, without steps that did not strike
+	latest  time.Duration         // time of the last event of a client
 	active  map[int]time.Duration // when each fault struck, by its ID
 	longest time.Duration         // how long the longest fault lasted
 	harmed  bool                  // a fault may have left damage behind
@@ -69,6 +71,7 @@ func (s *Service) Note(e history.Event) {
 	if s.calls == nil {
 		s.calls, s.writers = make(map[history.Process]history.Event), make(map[string]time.Duration)
 	}
+	s.latest = e.At()
 	if e.Kind == history.Invoke {
 		s.calls[e.Process] = e
 		return
@@ -119,6 +122,9 @@ func (s *Service) Fault(f history.Fault, at time.Duration) {
 		s.active[f.ID] = at
 	}
 	s.faulted, s.fault = true, at
+	if f.Phase != history.FaultStart {
+		s.changed = at
+	}
 	clear(s.writers)
 	s.harmed = s.harmed || len(f.Effects.Any(history.Damaged, history.Commanded)) > 0
 	s.noteAway(f)
@@ -143,6 +149,25 @@ func (s *Service) noteAway(f history.Fault) {
 	for _, node := range f.Effects[history.Joined] {
 		s.away[node] = false
 	}
+}
+
+// sinceFault returns how long the clients have run since the last fault began or ended.
+func (s *Service) sinceFault() time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.changed == 0 {
+		return 0
+	}
+	return max(0, s.latest-s.changed)
+}
+
+// back reports whether the system has served a write since the last fault that struck, and each
+// node what it owes.
+func (s *Service) back(readers, writers []string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	recent := func(node string) bool { return s.of(writes).last[node] >= s.changed }
+	return slices.ContainsFunc(writers, recent) && s.idleSince(s.changed, readers, writers) == ""
 }
 
 // WasAway reports whether a fault has stopped a node or cut it off since it joined.
@@ -194,8 +219,12 @@ func (s *Service) Fastest() []string {
 func (s *Service) notResumed(readers, writers []string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.idleSince(s.fault, readers, writers)
+}
+
+func (s *Service) idleSince(since time.Duration, readers, writers []string) string {
 	for k, nodes := range map[kind][]string{reads: readers, writes: writers} {
-		i := slices.IndexFunc(nodes, func(node string) bool { return s.of(k).last[node] < s.fault })
+		i := slices.IndexFunc(nodes, func(node string) bool { return s.of(k).last[node] < since })
 		if i >= 0 && s.Direct && s.owedByEach(k, nodes) {
 			return fmt.Sprintf("%s has served no %s since the last fault", nodes[i], k)
 		}

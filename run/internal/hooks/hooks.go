@@ -8,6 +8,11 @@ type Hunt struct {
 	// Hurry limits the last reads of a run that has nothing more to prove: it has ended at its
 	// anomaly, or no write has ever succeeded.
 	Hurry time.Duration
+	// Guess lets the time for which the system has not been back count against Options.GiveUp. The
+	// caller only wants to know whether the system seems stuck.
+	Guess bool
+	// Recovered is called whenever `until: recovered` holds, with the time since the last fault.
+	Recovered func(took time.Duration)
 	// Played is called when the clients and faults are over. The end of the run may take minutes.
 	Played func()
 	// Sparing makes the checks during the run take less processor time, and find anomalies later.

@@ -13,7 +13,7 @@
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
 //   - If a system does not come back, its nodes mostly repeat an error. Two runs in which they
-//     repeat only different ones have different causes.
+//     repeat only different ones have different causes. An outage in such a run has the same cause.
 //   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
 //     fault with its scenario. They move on when it turns out to need what they lack.
 //   - A finding that needs a kill gets runs with a power loss only after one of them has shrunk to
@@ -123,6 +123,9 @@ func (f Finding) ofFeature(has []string) bool {
 // Cause returns the finding that explains an anomaly, or -1. Of several, it takes the one that is
 // known to need most, and then the one that the hunt knows best.
 func (fs Findings) Cause(anomaly string, in *Sighting) int {
+	if anomaly == checker.Unavailable && slices.Contains(in.Anomalies, checker.NoRecovery) {
+		anomaly = checker.NoRecovery
+	}
 	best := -1
 	rank := func(f Finding) []int { return []int{min(f.Stage, 1), len(OfFaults(f.Needs)), f.Stage} }
 	for i, f := range fs.All {

@@ -19,6 +19,8 @@ type Pace struct {
 	Capacity float64 `json:"capacity,omitempty"`
 	// FirstWrite is the longest time that a new cluster has needed to serve a write.
 	FirstWrite time.Duration `json:"first_write,omitempty"`
+	// Recovery is how long the system needs after a fault until each node serves again, if it is slow.
+	Recovery time.Duration `json:"recovery,omitempty"`
 }
 
 // highestRate is the usual rate of a fast system. More would show little more, and cost runs.

@@ -78,7 +78,9 @@ func (e *episode) interrupted(node nemesis.Selector, absence steps, c diskCall, 
 	kind := pick(e.random, e.possible(crashesAt(c.name, c.after)...)...)
 	kill, moment := e.strike("kill: %s", node), c.at(node)
 	moment.Hit = hit
-	within := e.beats(failover) + e.lessons.Startup.Round(time.Second) + time.Second
+	// A node may open its files only when another node contacts it, long after it is ready.
+	within := max(e.beats(failover)+e.lessons.Startup.Round(time.Second), e.lessons.Pace.Recovery.Round(time.Second))
+	within += time.Second
 	back := steps{{Until: nemesis.UntilMoment(moment), For: within, End: kill.Name}}
 	return join(during(kill, absence, back, lasting(e.strike("%s: %s", kind, node), crashTime)), e.recovery(unnoticed))
 }

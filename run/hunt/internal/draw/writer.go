@@ -147,15 +147,16 @@ func (w *writer) untilWritten() steps {
 	return until(nemesis.UntilWritten, w.patience()+w.base.Workload.Timeout)
 }
 
-// untilRecovered waits for the nodes that are not back after a write. It is short, until the hunt
-// learns that the system needs longer.
+// untilRecovered waits for the nodes that are not back after a write. The wait is long until the
+// hunt has timed a recovery.
 func (w *writer) untilRecovered() steps {
 	if !w.writesEverywhere() {
 		return nil
 	}
 	l := w.lessons
 	within := (max(4*time.Second, 8*w.beat, l.Leader.AfterCut, 2*l.Startup) << l.Slower).Round(time.Second)
-	if w.base.Workload.LargestValue > 0 {
+	within = max(within, (2 * l.Pace.Recovery).Round(time.Second))
+	if w.base.Workload.LargestValue > 0 || l.Pace.Recovery == 0 {
 		within = max(within, w.patience())
 	}
 	return until(nemesis.UntilRecovered, within+w.base.Workload.Timeout)
