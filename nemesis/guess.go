@@ -62,9 +62,7 @@ func (g *guess) estimate(ctx context.Context) (leader, former string, err error)
 		defer g.turn.Release(1)
 	}
 	for ; ctx.Err() == nil; clock.Sleep(ctx, conditionPoll) {
-		able := slices.DeleteFunc(g.env.roster().with(member, leaving), func(node string) bool {
-			return !g.env.Layout.Holds(node) || g.env.hindrance(ctx, node) != ""
-		})
+		able := g.candidates(ctx)
 		isAble := func(node string) bool { return slices.Contains(able, node) }
 		if g.leader != "" && !isAble(g.leader) && !slices.ContainsFunc(g.writers(), isAble) {
 			missing = "no write has succeeded without " + g.leader
@@ -83,6 +81,18 @@ func (g *guess) estimate(ctx context.Context) (leader, former string, err error)
 		}
 	}
 	return "", "", errors.New("cannot guess the leader: " + missing)
+}
+
+// candidates returns the nodes with data that reach a majority. If none does, but the system still
+// serves writes, as it may without its coordinator, it returns those that run.
+func (g *guess) candidates(ctx context.Context) []string {
+	e := g.env
+	holders := e.Layout.Holding(e.roster().with(member, leaving))
+	able := slices.DeleteFunc(slices.Clone(holders), func(node string) bool { return e.hindrance(ctx, node) != "" })
+	if len(able) > 0 || len(g.writers()) == 0 {
+		return able
+	}
+	return slices.DeleteFunc(holders, func(node string) bool { return e.down.holds(node) || e.paused.holds(node) })
 }
 
 // busiest returns the node with the most traffic on these links, or "" if they carry none. Two

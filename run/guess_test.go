@@ -28,6 +28,14 @@ func TestRun_GuessLeader(t *testing.T) {
 			t.Errorf("checks would take the guesses for facts: %v", h.Roles)
 		}
 	})
+	virtually(t, "without the coordinator", func(t *testing.T) {
+		s := cutLeader(t, append(set, "cluster.nodes=4", "cluster.data-at=[[n1, n2, n3], [n4]]",
+			"nemesis=[{at: 1s, pause: n4, meanwhile: [{pause: leader, for: 100ms}]}]")...)
+		_, h := mustRun(t.Context(), t, s, inMemory(t))
+		if struck := h.Struck(); len(struck) != 2 || !slices.Equal(struck[1].Resolved().Targets["leader"], []string{"n1"}) {
+			t.Errorf("the faults are %+v", struck)
+		}
+	})
 	virtually(t, "no failover", func(t *testing.T) {
 		s := cutLeader(t, append(set, "cluster.options.defects=[no-failover]")...)
 		outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
