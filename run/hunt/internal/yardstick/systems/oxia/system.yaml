@@ -14,3 +14,6 @@ bugs:
         with: [kill|restart|rolling-restart]
         without: [any-disk]
         log: "data server instance id mismatch"
+  quick-restart:
+    signs:
+      - {anomalies: [no-recovery], with: [kill|restart|rolling-restart], without: [any-disk], message: node is not leader}
