@@ -26,6 +26,7 @@ var (
 	word   = lazy.Regexp(`[\pL\pN]+`)
 	// wildcards matches masked words with nothing but signs between them, such as a time or a list.
 	wildcards = lazy.Regexp(`-?\*(?:[^\pL\pN*]*\*)*`)
+	uuid      = lazy.Regexp(`(?i)\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`)
 	numbered  = lazy.Regexp(`^(\pL{3,})\d+$`)
 	calendar  = strings.Fields("Mon Tue Wed Thu Fri Sat Sun Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec AM PM")
 )
@@ -45,6 +46,9 @@ func WithoutColours(text string) string {
 // "* leads in term *". It also masks the given names, such as those of nodes.
 func Kind(line string, names ...string) string {
 	line = line[:min(len(line), 4*longest)]
+	if strings.Count(line, "-") >= 4 { // some of its groups may have only letters
+		line = uuid().ReplaceAllString(line, Wildcard)
+	}
 	for _, name := range names {
 		line = withoutName(line, name)
 	}

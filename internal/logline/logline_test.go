@@ -20,6 +20,7 @@ func TestKind(t *testing.T) {
 			`{"ts":"1.5e9","msg":"peers","all":["10.0.0.1:7000","10.0.0.2:7000"]}`},
 		"sent MsgAppResp to * (segment*)": {"sent MsgAppResp to xKjWqPzb (segment12)",
 			"\x1b[31msent\x1b[0m MsgAppResp to 0x1f (segment9)\r\n"},
+		"id * is unknown":                    {"id 0d5c1b2e-aeda-4f6b-9c3d-7a1e5f2b8c4d is unknown"},
 		"db-eastern für *":                   {"db-eastern für \xff\t3"},
 		strings.Repeat("ü", longest/2) + "*": {strings.Repeat("ü", 1000)},
 	} {

@@ -151,7 +151,8 @@ func TestLoadState_OldCrash(t *testing.T) {
 	}
 }
 
-// A run that only guesses does not wait again for a system that its schedule has waited for in vain.
+// A run that only guesses does not wait again for a system that its schedule has waited for in
+// vain.
 func TestGuess_CountsTheWaitOfTheSchedule(t *testing.T) {
 	const giveUp = 20 * time.Second
 	s, err := scenario.Parse("", []byte(`

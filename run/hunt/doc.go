@@ -78,6 +78,9 @@
 // while fewer than two clusters for each processor start. A run whose system has served no write
 // for five seconds lends its job to another run.
 //
+// Such a run ends early if a finding would explain it anyway: it has the faults of that finding,
+// has waited for the usual time of a recovery, and its nodes repeat the same error (stuckagain.go).
+//
 // Starting containers often takes longer than a run, so consecutive runs share a cluster. The next
 // run gets a new one after an anomaly, a theme, or a fault that may have left something behind.
 package hunt

@@ -13,7 +13,8 @@ import (
 )
 
 // examiner improves the findings of a hunt, step by step, while the search goes on. It saves the
-// state after each step, so a resumed hunt loses little. Each step has its own copy of the examiner.
+// state after each step, so a resumed hunt loses little. Each step has its own copy of the
+// examiner.
 //
 //  1. It looks for a scenario that shows the anomaly often. An anomaly that does not come back is
 //     still a finding, because its run proves it.

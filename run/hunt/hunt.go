@@ -78,8 +78,9 @@ type player func(ctx context.Context, s *scenario.Scenario, dir string, on *setu
 
 // setup says how a run differs from one of `schism run`.
 type setup struct {
-	*reuse           // the cluster that runs of the search share; nil: the run repeats a finding
-	ends   shortcuts // of a repetition
+	*reuse              // the cluster that runs of the search share; nil: the run repeats a finding
+	ends   shortcuts    // of a repetition
+	waits  atomic.Int32 // above 0 while the run only waits for its system
 }
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
@@ -120,7 +121,14 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	o.Hunt.Sparing = true
 	job := repeating
-	o.Finishing = func() func() { return h.jobs.rest(job) }
+	o.Finishing = func() func() {
+		rested := h.jobs.rest(job)
+		on.waits.Add(1)
+		return func() {
+			on.waits.Add(-1)
+			rested()
+		}
+	}
 	ready := h.jobs.prepare()
 	defer ready()
 	o.Started = func(took time.Duration) time.Duration {

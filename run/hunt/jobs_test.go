@@ -57,7 +57,8 @@ workload: {name: register}
 			<-ctx.Done()
 			return nil, ctx.Err()
 		}
-		if err := h.run(t.Context(), &State{For: time.Minute, Seed: 1}); err != nil || h.jobs.size > 6 {
+		const span = time.Minute + time.Second/2 // the jobs are counted each second, and all become free at the end
+		if err := h.run(t.Context(), &State{For: span, Seed: 1}); err != nil || h.jobs.size > 6 {
 			t.Errorf("the hunt has %d jobs; error: %v", h.jobs.size, err)
 		}
 	})

@@ -175,9 +175,12 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 	for _, i := range random.Perm(len(h.state.Findings)) {
 		f := h.state.Findings[i]
 		needs := found.LikelyNeeds(i) // settings vary anyway
+		if len(needs) == 0 && f.Again > 0 {
+			needs = causes.OfFaults(causes.Essential(f.Has))
+		}
 		often := 2.0 / 3
 		if f.Known == "" {
-			often = min(often, 4*float64(len(f.Runs))/float64(runs))
+			often = min(often, 4*float64(len(f.Runs)+f.Again)/float64(runs))
 		} else if !h.state.lasts(h.state.For / 2) {
 			often = 1
 		}

@@ -146,8 +146,8 @@ workload: {name: register, clients: 3, keys: 1, rate: 2/s, mix: {read: 1, write:
 	})
 }
 
-// The wait for a recovery is long until the hunt has timed one. It grows if the system came back only
-// after it, and not if it never did.
+// The wait for a recovery is long until the hunt has timed one. It grows if the system came back
+// only after it, and not if it never did.
 func TestHunt_SlowRecovery(t *testing.T) {
 	h := &hunt{Space: fixed(t), o: options(t, 1), state: &State{Seed: 1}}
 	late := []checker.Worth{{Code: history.CodeLateRecovery}}

@@ -71,8 +71,12 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	}
 	h.locked(func() { h.running[n] = one.Recipe.Name })
 	earlier, began := on.runs, time.Now()
-	r, err := h.once(ctx, s, h.runDir(n), &setup{reuse: on})
+	r, again, err := h.playUnlessStuckAgain(ctx, n, one, on)
 	h.ahead.Add(int64(time.Since(began)))
+	if again != nil {
+		h.charge(one, nil, h.historyOf(n), time.Since(began))
+		return nil, h.countStuckAgain(n, again)
+	}
 	if ended(ctx) && !troubled(r) {
 		h.update(func() { h.state.Cut = n })
 		return nil, nil

@@ -74,6 +74,8 @@ type Finding struct {
 	Message   string            `json:"message"`          // of the first anomaly
 	Others    map[string]string `json:"others,omitempty"` // the messages of the others, by their names
 	Runs      []int             `json:"runs"`             // that found it; its scenario comes from the first
+	// Again counts the runs that ended early, because their system seemed stuck in the same way.
+	Again int `json:"again,omitempty"`
 	// LastWords are those of the nodes that crashed, if one of its anomalies is a crash.
 	LastWords []string `json:"last_words,omitempty"`
 	// Suspect names the fault that its proof points to. If its scenario lacks it, the last one is.

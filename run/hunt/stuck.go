@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/lazy"
 	"schism/internal/logline"
 	"schism/internal/logtime"
 	"schism/scenario"
@@ -47,8 +48,9 @@ func lastFault(past *history.History) (end time.Duration) {
 }
 
 // repeatedErrors returns the error that each node repeats most at the end of a run, without its
-// values. If only some nodes have not come back, the others do not count.
-func repeatedErrors(dir string, past *history.History) (kinds []string) {
+// values. If only some nodes have not come back, the others do not count. An error also does not
+// count if it ended before the log had the size in from.
+func repeatedErrors(dir string, past *history.History, from map[string]int64) (kinds []string) {
 	var all, stuck []string
 	folders, _ := os.ReadDir(filepath.Join(dir, "nodes")) // without logs, the faults alone decide
 	for _, folder := range folders {
@@ -61,9 +63,24 @@ func repeatedErrors(dir string, past *history.History) (kinds []string) {
 		stuck = all
 	}
 	for _, node := range stuck {
-		if line, ok := logtime.MostRepeated(logtime.End(os.DirFS(dir), node, all)); ok {
-			kinds = union(kinds, []string{logline.Kind(line.Text, all...)})
+		end := slices.DeleteFunc(logtime.End(os.DirFS(dir), node, all), func(e logtime.Ending) bool {
+			return e.Offset < from[logline.File("", node)]
+		})
+		if line, ok := logtime.MostRepeated(end); ok {
+			kinds = union(kinds, []string{logline.Kind(errorOf(line.Text), all...)})
 		}
 	}
 	return kinds
+}
+
+var errorField = lazy.Regexp(`\berr(?:or)?(?:=|": ?)"((?:[^"\\]|\\.)+)"`)
+
+// errorOf returns the field error of a structured line, or else the line. Several statements may
+// log one error, each with a message of its own.
+func errorOf(line string) string {
+	line = logline.Clean(line)
+	if field := errorField().FindStringSubmatch(line); field != nil {
+		return field[1]
+	}
+	return line
 }

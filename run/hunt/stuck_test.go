@@ -106,15 +106,17 @@ func TestStuck_RepeatedErrors(t *testing.T) {
 			os.WriteFile(log, []byte(strings.Repeat(logged+"\nINFO tick\nINFO tick\n", 3)), 0o644))
 	}
 	h := seenIn(t, logging)
-	for _, logged = range []string{"ERROR id 17 is unknown", "ERROR the marker is empty", "ERROR id 4 is unknown", ""} {
+	for _, logged = range []string{"ERROR id 17 is unknown", "ERROR the marker is empty",
+		`level=WARN msg="no term" err="the marker is empty"`, "ERROR id 4 is unknown",
+		`{"level":"error","msg":"no entries","error":"the marker is empty"}`, ""} {
 		see(t, h, logging, "{kill: n1, for: 1s}")
 	}
 	var runs []int
 	for _, f := range h.state.Findings {
 		runs = append(runs, len(f.Runs))
 	}
-	if !slices.Equal(runs, []int{3, 1}) {
-		t.Errorf("the findings have %v runs, want 3 and 1", runs)
+	if !slices.Equal(runs, []int{3, 1, 2}) {
+		t.Errorf("the findings have %v runs, want 3, 1 and 2", runs)
 	}
 }
 

@@ -147,7 +147,7 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	}
 	if slices.Contains(seen.Anomalies, checker.NoRecovery) {
 		past := h.historyOf(n)
-		seen.Repeats = repeatedErrors(h.runDir(n), past)
+		seen.Repeats = repeatedErrors(h.runDir(n), past, nil)
 		if s, err := h.Parse(); err == nil { // repetitions do not wait for the proof
 			h.locked(func() { seen.Took = min(seen.Took, lastFault(past)+h.state.Learned.usualRecovery(s)) })
 		}

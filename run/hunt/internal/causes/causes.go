@@ -256,7 +256,8 @@ func (fs Findings) LikelyNeeds(i int) []string {
 }
 
 // Odds estimates how many findings like finding i the hunt examines for one new cause. They are
-// worse if each of its runs has what a known cause needs, and if a known cause has its symptom.
+// worse if each of its runs has what a known cause needs, if a known cause has its symptom, and if
+// an earlier stuck system has repeated the same error.
 func (fs Findings) Odds(i int) int {
 	f, odds := fs.All[i], 1
 	if f.known() {
@@ -265,12 +266,25 @@ func (fs Findings) Odds(i int) int {
 	if len(fs.Suspects(f, i)) > 0 {
 		odds *= 3
 	}
+	if slices.ContainsFunc(fs.All[:i], func(other Finding) bool { return fs.stuckAlike(f, other) }) {
+		odds *= 4
+	}
 	for _, other := range fs.All {
-		if other.known() && slices.ContainsFunc(other.Shows, f.hasSymptom) {
+		if other.known() && slices.ContainsFunc(other.Shows, f.hasSymptom) &&
+			!fs.stuckOtherwise(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
 			odds *= 4
 		}
 	}
 	return odds
+}
+
+// stuckAlike reports whether the systems in the first runs of two findings repeat the same error.
+func (fs Findings) stuckAlike(f, other Finding) bool {
+	if len(f.Runs) == 0 || len(other.Runs) == 0 {
+		return false
+	}
+	a, b := fs.Seen(f.Runs[0]), fs.Seen(other.Runs[0])
+	return a != nil && b != nil && Overlap(a.Repeats, b.Repeats)
 }
 
 // Consequences returns the anomalies that follow from those of a cause with these needs. Clients

@@ -78,7 +78,7 @@ func Hurry(s *scenario.Scenario, usual time.Duration) {
 		nemesis.UntilRecovered}
 	s.Nemesis.Each(func(step *nemesis.Step) {
 		if slices.Contains(waits, step.Until) && s.Workload.LargestValue == 0 && len(s.Limits.Service) == 0 {
-			step.For = min(step.For, 2*usual+s.Workload.Timeout)
+			step.For = min(step.For, usual+min(usual, 5*time.Second)+s.Workload.Timeout)
 		}
 	})
 }

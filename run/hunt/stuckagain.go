@@ -1,0 +1,104 @@
+package hunt
+
+import (
+	"context"
+	"os"
+	"slices"
+	"time"
+
+	"schism/checker"
+	"schism/history"
+	"schism/internal/wait"
+	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/draw"
+)
+
+// On a system that often gets stuck, half of all clusters would only wait for the proof of what the
+// hunt already knows. So a run of the search ends early if a finding would explain it anyway.
+
+// stuckAgain counts such runs among the verdicts.
+const stuckAgain = "stuck as in a finding"
+
+// playUnlessStuckAgain plays the nth run. again is the finding for which it has ended the run
+// early, or nil.
+func (h *hunt) playUnlessStuckAgain(ctx context.Context, n int, one draw.Run, cluster *reuse) (
+	r *checker.Result, again *Finding, err error,
+) {
+	ctx, end := context.WithCancel(ctx)
+	on, watched := &setup{reuse: cluster}, make(chan *Finding)
+	go func() {
+		f := h.awaitStuckAgain(ctx, n, one, on)
+		end()
+		watched <- f
+	}()
+	r, err = h.once(ctx, one.Scenario, h.runDir(n), on)
+	end()
+	again = <-watched
+	other := func(a checker.Anomaly) bool { return a.Name != checker.Unavailable }
+	if r != nil && slices.ContainsFunc(r.Anomalies, other) {
+		again = nil
+	}
+	return r, again, err
+}
+
+// countStuckAgain records a run that has ended early for a finding, and removes its directory.
+func (h *hunt) countStuckAgain(n int, f *Finding) error {
+	h.update(func() {
+		h.state.Learned.Moments.learn(history.RunDir(h.runDir(n)))
+		h.state.Verdicts[stuckAgain]++
+		f.Again++
+	})
+	return os.RemoveAll(h.runDir(n))
+}
+
+// awaitStuckAgain returns a finding if the nth run has waited for its system for the usual time of
+// a recovery, and the nodes still repeat the error of that finding. It returns nil when ctx ends.
+func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *setup) *Finding {
+	const poll = 5 * time.Second
+	var calm time.Time         // when the last fault ended
+	var sizes map[string]int64 // of the logs, some time after that
+	last := time.Duration(-1)  // the same as calm, in the history
+	lasts := func(f history.FaultLife) bool { return f.Active >= 0 && f.End < 0 }
+	for wait.For(ctx, poll) {
+		usual, known := time.Duration(0), false
+		h.locked(func() {
+			usual = h.state.Learned.usualRecovery(one.Scenario)
+			known = slices.ContainsFunc(h.state.Findings, (*Finding).stuck)
+		})
+		if !known || on.waits.Load() == 0 {
+			continue
+		}
+		past := h.historyOf(n)
+		if slices.ContainsFunc(past.Struck(), lasts) {
+			continue
+		}
+		if end := lastFault(past); end != last {
+			last, calm, sizes = end, time.Now().Add(end-past.End), nil
+		}
+		if waited := time.Since(calm); sizes == nil || waited < usual/2 {
+			sizes, _ = on.sizes() // after an error, the next poll tries again
+		} else if waited >= usual {
+			if f := h.findingWith(repeatedErrors(on.dir, past, sizes), n); f != nil {
+				return f
+			}
+		}
+	}
+	return nil
+}
+
+// findingWith returns the finding that would explain a stuck system in the nth run, if its own
+// first run has repeated one of these errors; or nil.
+func (h *hunt) findingWith(repeats []string, n int) *Finding {
+	if len(repeats) == 0 {
+		return nil
+	}
+	seen := &sighting{Anomalies: []string{checker.NoRecovery}, Repeats: repeats}
+	h.findings().addTraits(seen, n, new(checker.Result))
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	f := h.state.cause(checker.NoRecovery, seen)
+	if f == nil || h.state.Seen[f.Runs[0]] == nil || !causes.Overlap(h.state.Seen[f.Runs[0]].Repeats, repeats) {
+		return nil
+	}
+	return f
+}
