@@ -92,4 +92,11 @@
 //     behind while clients ran. follows and reached say whether it follows that leader, and whether
 //     messages between them arrived. still is how many nanoseconds it applied nothing, and answers
 //     how often it answered in that time.
+//
+// # Mistakes in a file
+//
+// These are errors: an event without index, time or process, or without a value that its operation
+// needs; a field that appears twice, or differs from one of ours only in its case; an object as a
+// value, except in banks; and a key that is not valid UTF-8, such as "\ud800". Values are equal if
+// they have the same spelling, apart from white space and unnecessary escapes.
 package history

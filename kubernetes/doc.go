@@ -9,4 +9,9 @@
 // nothing. The agent mounts a disk that can fail over the data folder, so that disk goes away if
 // the agent dies. To recognize connections through a Service, agents mark the segments between the
 // nodes in an unused field of the TCP header.
+//
+// For existing pods, the run's pod gets a role to execute commands in them, and deletes that role
+// at its end. If the pod dies without warning, the next run or schism clean deletes it. The
+// database's container is the one that declares client.port, or else the one for commands. The
+// restart of a side-car is only logged. The network policies for probes isolate no further pod.
 package kubernetes

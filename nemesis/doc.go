@@ -41,4 +41,11 @@
 // If schism dies, the runtime ends the faults. The agent next to each container clears its rules
 // when its input closes. On Kubernetes, the rules expire unless they are renewed. Child processes
 // get the kernel's parent-death signal.
+//
+// # Changes of members
+//
+// A step waits for the proof of a change for 20 s, or for six election time-outs inside another
+// fault, plus twice the time that the cluster needed to start. At the end of a run, two differences
+// from the expected members are excused: the system may drop a member that was down or cut off, and
+// a removed node may join again after a restart if nodes join without an add.
 package nemesis

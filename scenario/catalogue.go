@@ -60,8 +60,8 @@ const driverUse = `Clients use the driver of the system's own name. If you bring
 one with client: {driver: NAME}. Its settings go under client.options; see docs/systems.md.`
 
 const faultLife = `The affected nodes are chosen when the fault begins. schism measures the effect before, during and after the
-fault. If there was no measurable effect, the run is vacuous. See docs/faults.md for the syntax of each fault and how
-it is measured.`
+fault. If there was no measurable effect, the run is vacuous. See docs/faults.md for the syntax of each fault, and
+docs/proofs.md for how it is measured.`
 
 const clientLinks = `cut, delay, partition and one-way can name the clients, and services of a compose file that are no nodes. No
 other selector picks them. A cut of the clients holds up their requests or answers, and delivers them when it ends, even

@@ -9,4 +9,9 @@
 // argument", "too many requests" or "raft proposal dropped". After any other error, a write may
 // have taken effect. That includes "database space exceeded", which etcd can report for a write
 // that it applied.
+//
+// After a member has restarted, each client must log in again, and its first operation gets the
+// error "invalid auth token".
+//
+// One watch opens a stream, takes events for at most 340 ms, and closes it.
 package etcd

@@ -22,6 +22,8 @@
 // B, and B's answers wait. (If the kernel dropped packets instead, the connection could not be
 // established.)
 //
+// Delays and rate limits do not slow down connecting.
+//
 // A node that learns the real address of a peer goes around the proxy. So during a fault of links,
 // the cluster looks at the sockets of the nodes: see cluster.Bypassable.
 //

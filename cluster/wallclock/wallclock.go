@@ -12,6 +12,11 @@
 //
 // A program that asks the kernel with its own system call, past the vDSO, gets the right time. Time
 // stamps that the kernel makes, such as those of files, are also right.
+//
+// The same holds for a timerfd or timer_create that was set before the jump, and waits of C code
+// inside a Go program. A new process sees the right time for up to 20 ms. A wait for a time of day
+// ends earlier or later when the clock jumps, which includes the end of the fault. Tracing costs
+// about 50 µs for each system call.
 package wallclock
 
 import (

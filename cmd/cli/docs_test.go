@@ -17,13 +17,13 @@ var shownCommand = regexp.MustCompile("(?m)(?:^    (?:\\$ )?|(?:run|script): |`)
 func TestDocs_Commands(t *testing.T) {
 	root := rootCommand()
 	root.InitDefaultCompletionCmd()
-	for _, page := range markdownPages(t) {
+	for _, page := range append(markdownPages(t), workflowFiles(t)...) {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
 		}
 		shown := shownCommand.FindAllStringSubmatch(string(text), -1)
-		if len(shown) == 0 && strings.HasSuffix(page, "ci.md") {
+		if len(shown) == 0 && (strings.HasSuffix(page, "ci.md") || strings.HasSuffix(page, "suite.yml")) {
 			t.Errorf("%s shows no command", page)
 		}
 		for _, s := range shown {
@@ -79,6 +79,15 @@ func markdownPages(t *testing.T) []string {
 		t.Fatalf("pages are missing: found %v and %v", root, docs)
 	}
 	return append(root, docs...)
+}
+
+// workflowFiles returns the workflows that docs/ci.md offers.
+func workflowFiles(t *testing.T) []string {
+	files, _ := filepath.Glob("../../docs/workflows/*.yml")
+	if len(files) == 0 {
+		t.Fatal("docs/workflows is empty")
+	}
+	return files
 }
 
 // prose returns a page without its fenced code.

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -16,22 +15,22 @@ import (
 	"schism/internal/testenv"
 )
 
-// nightly returns the commands of schism in the jobs hunt and merge of each workflow in docs/ci.md.
+// nightly returns the commands of schism in the jobs hunt and merge of each nightly workflow.
 func nightly(t *testing.T) (all []map[string]string) {
-	page, err := os.ReadFile("../../docs/ci.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	type job struct {
 		Script any
 		Steps  []struct{ Run string }
 	}
-	for _, block := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllSubmatch(page, -1) {
+	for _, path := range workflowFiles(t) {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
 		var file struct {
 			Jobs        map[string]job
 			Hunt, Merge job
 		}
-		if err := yaml.Unmarshal(block[1], &file); err != nil {
+		if err := yaml.Unmarshal(text, &file); err != nil {
 			t.Fatal(err)
 		}
 		commands := make(map[string]string)
@@ -56,7 +55,7 @@ func nightly(t *testing.T) (all []map[string]string) {
 func TestDocs_Nightly(t *testing.T) {
 	workflows, schism := nightly(t), testenv.Schism(t)
 	if len(workflows) != 2 {
-		t.Fatalf("docs/ci.md has %d nightly workflows", len(workflows))
+		t.Fatalf("docs/workflows has %d nightly workflows", len(workflows))
 	}
 	for _, commands := range workflows {
 		dir := t.TempDir()

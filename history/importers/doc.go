@@ -10,6 +10,11 @@
 //   - Values that cannot be a pair rule keys out, such as a write of 1 or a cas [1 2]. Without such
 //     evidence, a cas [1 [2 3]] may be on the key 1, or from 1 to the pair, and is an error. For
 //     scan and watch, a pair in place of a row or a revision has a key.
+//   - If the times only jitter against the order of the lines, both orders are checked. The verdict
+//     is unknown if they differ.
+//   - Values are nil, booleans, numbers, strings, keywords, and vectors or lists of them. Reads of
+//     set and set-full may return a set. In JSON, "ok" and ":ok" both mean :ok, and "key" names the
+//     key.
 //   - Some tools copy the answer of a read into its invocation. Only the answer counts.
 //   - Maps, sets, ratios and tagged values are errors as values. So are :a and ":a" in one history,
 //     and the keys 3 and "3". Two spellings of a value cause no error if the history is valid with
@@ -44,11 +49,24 @@
 //     the verdict unknown unless the final consumers stopped early, as they do when they have
 //     caught up.
 //
+// These verdicts differ from Jepsen's on purpose:
+//
+//   - If no poll has an acknowledged record, and nothing proves its loss, the verdict is unknown.
+//     Jepsen says :unseen.
+//   - If the final reads lack a record that an earlier poll got, that is a lost-write or a
+//     skipped-record. Jepsen accepts it.
+//   - If a send gets a lower offset than one that another process saw before it began, that is
+//     out-of-order. Jepsen accepts it.
+//   - A consumer may skip or repeat records after a poll that did not succeed, because that poll
+//     may have moved it. Jepsen rejects that.
+//   - Cycles of transactions are not checked. Sends of a failed transaction must not be read.
+//
 // # Porcupine
 //
 // Results show times only if they count from 1970, in milliseconds, microseconds or nanoseconds. If
 // one operation ends at the very time that another begins, they overlap, as in Porcupine. Results
-// name an operation by its index, from 0.
+// name an operation by its index, from 0. Puts with a version are judged as a cas-register with the
+// values [version, value].
 //
 // # Reports of etcd
 //
@@ -58,6 +76,7 @@
 //     KeysOnly, a key counts as a read of the acknowledged put with its revision, if there is one.
 //   - A delete that found nothing is a read of nil. The end of a lease may delete the keys that had
 //     it.
+//   - The file of one client among several is refused, because it lacks the writes of the others.
 //   - A request with an unknown field is an error, unless that field is empty.
 //   - Results count the operations from 0, through the folders in the order of their names.
 package importers

@@ -1,4 +1,13 @@
 // Package compose runs the services of a user's own compose file as a system under test.
+//
+// A run differs from docker compose up:
+//
+//   - A node that exits is not restarted, whatever restart says.
+//   - An external network is replaced by an empty one. IPv6 is off, and no port is published.
+//   - If the user's own stack has the subnet that the file names, a run has another subnet. That
+//     does not work if services have fixed addresses.
+//   - Images that the file builds get separate names. schism clean --images removes them.
+//   - The rewritten compose file, with all variables expanded, is never written to disk.
 package compose
 
 import (

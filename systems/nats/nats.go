@@ -1,5 +1,8 @@
 // Package nats runs NATS with JetStream as a system under test. Each node is a server of one
 // cluster.
+//
+// NATS 2.10 starts with GOMAXPROCS=1. Otherwise some servers never send Raft messages on a busy
+// machine.
 package nats
 
 import (

@@ -1,5 +1,10 @@
 // Package postgres runs PostgreSQL with streaming standbys as a system under test. PostgreSQL never
 // promotes a standby by itself: the schedule does.
+//
+// So that standbys reconnect soon after a fault, wal_sender_timeout and wal_receiver_timeout are
+// 5s, wal_retrieve_retry_interval is 500ms, and wal_keep_size is 512MB. max_connections is 1000.
+// The option settings overrides them. A node removes an empty postmaster.pid before it starts: a
+// kill can leave one, and PostgreSQL then refuses to start.
 package postgres
 
 import (

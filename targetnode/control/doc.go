@@ -12,7 +12,7 @@
 // All bodies are JSON. An unknown field or name is a 400 with an explanation.
 //
 //   - PUT /v1/failpoints/NAME {"action":"hold","key":"e"} arms a failpoint. docs/control.md has the
-//     names and the fields.
+//     names.
 //   - DELETE /v1/failpoints/NAME and DELETE /v1/failpoints disarm one or all, and release what they
 //     hold.
 //   - GET /v1/failpoints lists how each is armed, how often it matched and acted, and how many
@@ -29,6 +29,25 @@
 //     address, role, and whether that is committed.
 //
 // # Failpoints
+//
+// These fields arm a failpoint:
+//
+//   - action: crash kills the process on the spot. hold blocks the path until the failpoint is
+//     disarmed. sleep blocks it for the time in the field for. error fails as the I/O would: a disk
+//     error stops the node, a connection breaks, a message is lost.
+//   - hit is the match on which the failpoint first acts (default: 1). With every, it also acts on
+//     all later ones.
+//   - key: it acts only on commands for this key.
+//   - peer: ae.before-send and ack.hold act only on the path to or from this node.
+//   - index: ae.before-send still sends the entries up to this index, and empty appends that refer
+//     to earlier entries. Without index, it sends the entries before the first one on key. With
+//     neither, it sends none.
+//
+// ae.before-send and ack.hold count the matches of each peer separately, so they hold all peers
+// unless peer names one. They also hold messages that are sent again, but no heartbeats.
+//
+// request.before-read knows the key only from the URL: POST /v1/op?key=e. If it is armed for a key,
+// it also stops a write that the region leader forwards to the Raft leader, before it is appended.
 //
 // A failpoint announces itself before it acts, and waits up to 200 ms until the line has left the
 // process. durable says whether the entry is fsynced at this node:

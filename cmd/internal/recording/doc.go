@@ -15,4 +15,12 @@
 //   - look.go stops a replay, for the nodes' data or for package gdb.
 //
 // A recording may come from a stranger. So it holds no arguments for QEMU and no paths of the host.
+//
+// Each instruction takes one nanosecond, and idle time is skipped, so time in the machine does not
+// depend on the host. Three runs in four hold random processes for up to 80 ms, and make each fsync
+// take some milliseconds.
+//
+// The machine gets Python's standard library and the imported modules, Java's runtime and the class
+// path, the node_modules beside a script, and Perl's module folders. gdb recognizes a node's
+// processes by their log, so a process that redirects both outputs needs a parent that does not.
 package recording
