@@ -3,8 +3,12 @@ package scenario
 import (
 	"bytes"
 	"slices"
+	"time"
 
 	"gopkg.in/yaml.v3"
+
+	"schism/internal/yamlnode"
+	"schism/nemesis"
 )
 
 // elsewhere is a file in a folder that no scenario names. A path whose default is the scenario's
@@ -16,16 +20,26 @@ const elsewhere = "/schism/elsewhere/scenario.yaml"
 func (s *Scenario) Brief() ([]byte, error) {
 	c := *s
 	c.Choice, c.combinations = nil, nil
-	want, err := c.Encode()
+	doc, same, err := c.asDocument()
 	if err != nil {
 		return nil, err
 	}
-	var doc yaml.Node
-	if err := yaml.Unmarshal(want, &doc); err != nil {
-		return nil, err
+	if !c.pruneBesideSchedule(doc, same) {
+		prune(doc.Content[0], same)
 	}
-	prune(doc.Content[0], func() bool {
-		text, err := yaml.Marshal(&doc)
+	return Layout(doc)
+}
+
+// asDocument returns the whole scenario as YAML. same reports whether that still reads as the
+// scenario, after it was changed.
+func (s *Scenario) asDocument() (doc *yaml.Node, same func() bool, err error) {
+	want, err := s.Encode()
+	doc = new(yaml.Node)
+	if err == nil {
+		err = yaml.Unmarshal(want, doc)
+	}
+	return doc, func() bool {
+		text, err := yaml.Marshal(doc)
 		if err != nil {
 			return false
 		}
@@ -35,8 +49,38 @@ func (s *Scenario) Brief() ([]byte, error) {
 		}
 		got, err := shorter.Encode()
 		return err == nil && bytes.Equal(got, want)
-	})
-	return Layout(&doc)
+	}, err
+}
+
+// pruneBesideSchedule prunes the document of a scenario with a long schedule, which would be read
+// again for each field. It prunes a scenario with one short step instead, and then puts the schedule
+// back. It changes nothing and returns false if the schedule needs more of the fields.
+func (s *Scenario) pruneBesideSchedule(doc *yaml.Node, same func() bool) bool {
+	const long = 12 // steps
+	steps := 0
+	s.Nemesis.Each(func(*nemesis.Step) { steps++ })
+	if steps < long {
+		return false
+	}
+	pause, err := nemesis.ParseFault("pause: one")
+	if err != nil {
+		return false
+	}
+	short := *s
+	short.Nemesis = nemesis.Schedule{{Steps: []nemesis.Step{{Fault: pause, For: time.Millisecond}}}}
+	pruned, sameAsShort, err := short.asDocument()
+	if err != nil || !sameAsShort() {
+		return false
+	}
+	whole := doc.Content[0]
+	prune(pruned.Content[0], sameAsShort)
+	*yamlnode.Field(pruned.Content[0], "nemesis") = *yamlnode.Field(whole, "nemesis")
+	doc.Content[0] = pruned.Content[0]
+	if same() {
+		return true
+	}
+	doc.Content[0] = whole
+	return false
 }
 
 // prune removes every field without which the document still means the same.
