@@ -15,8 +15,9 @@ import (
 const (
 	// setupTime limits the wait for a node that accepts the set-up. Nodes that are ready may still
 	// refuse clients for a moment.
-	setupTime  = time.Minute
-	setupPause = 200 * time.Millisecond
+	setupTime = time.Minute
+	// The pause between two rounds grows with the wait, because each attempt may start a program.
+	setupPause, longestSetupPause = 200 * time.Millisecond, time.Second
 )
 
 // ErrUnsupported is in the error of a node that lacks what a driver needs. SetUp gives up at once
@@ -32,6 +33,7 @@ func SetUp(
 	defer cancel()
 	end, _ := ctx.Deadline() // on a busy machine, ctx ends later
 	var count reasons.Count  // of all attempts: the last one may only meet nodes that do not lead
+	began := time.Now()
 	for first := true; ; first = false {
 		unsupported := 0
 		for _, n := range nodes {
@@ -50,7 +52,7 @@ func SetUp(
 			}
 		}
 		pending.Seen(ctx, count.ByNode())
-		if !wait.For(ctx, setupPause) {
+		if !wait.For(ctx, min(max(setupPause, time.Since(began)/4), longestSetupPause)) {
 			return fmt.Errorf("no node accepted the set-up within %v: %s", setupTime, count.ByNode())
 		}
 	}

@@ -38,9 +38,9 @@ type restarts map[string]time.Time
 // pause notes an answer, and returns the least time from the call of its operation to the next.
 //
 // A broken system may answer each request at once with an error that costs a new program. Starting
-// those can take all processors. So the pause is a small part of the time that this has gone on.
+// those can take all processors. So the pause is a part of the time that this has gone on.
 func (since restarts) pause(c Client, f string, a Answer, began time.Time, timeout time.Duration) time.Duration {
-	const part, longest = 8, 4 * time.Second
+	const part, longest = 3, 4 * time.Second
 	if history.Served(a.Kind, a.Error) {
 		delete(since, f)
 		return 0

@@ -12,6 +12,6 @@
 // A program that breaks the protocol before the first operation ends the run with an error. The
 // scenario in the run directory has dir as an absolute path, so that it runs from any folder.
 //
-// If info comes at once, again and again, the client pauses for an eighth of the time that this has
+// If info comes at once, again and again, the client pauses for a third of the time that this has
 // gone on, and at most for 4 s. Programs end even if schism itself is killed.
 package exec

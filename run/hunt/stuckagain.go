@@ -89,16 +89,21 @@ func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *set
 // findingWith returns the finding that would explain a stuck system in the nth run, if its own
 // first run has repeated one of these errors; or nil.
 func (h *hunt) findingWith(repeats []string, n int) *Finding {
-	if len(repeats) == 0 {
+	some := false
+	repeated := func(f *Finding) bool {
+		first := h.state.Seen[f.Runs[0]]
+		return first != nil && causes.Overlap(first.Repeats, repeats)
+	}
+	h.locked(func() { some = slices.ContainsFunc(h.state.Findings, repeated) })
+	if !some { // reading the traits is slow
 		return nil
 	}
 	seen := &sighting{Anomalies: []string{checker.NoRecovery}, Repeats: repeats}
 	h.findings().addTraits(seen, n, new(checker.Result))
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	f := h.state.cause(checker.NoRecovery, seen)
-	if f == nil || h.state.Seen[f.Runs[0]] == nil || !causes.Overlap(h.state.Seen[f.Runs[0]].Repeats, repeats) {
-		return nil
+	if f := h.state.cause(checker.NoRecovery, seen); f != nil && repeated(f) {
+		return f
 	}
-	return f
+	return nil
 }
