@@ -64,7 +64,7 @@
 // a recovery usually takes, the settings stay, and four whole runs are counted before the control.
 //
 // The examiner gets half of the jobs: three quarters in the last third of a hunt, and a quarter
-// while all findings are ready. It examines one finding for every three of its jobs, besides those
+// while all findings are ready. It examines one finding for every two of its jobs, besides those
 // that wait for such a proof. It takes the findings that it can finish soonest, and changes to one
 // that is twice as quick.
 //

@@ -20,6 +20,7 @@ type jobs struct {
 	spare     int  // how many more runs may rest
 	busy      bool // the machine has no room for a run in the place of one that rests
 	growing   bool // the machine has room for more jobs, and there may be more
+	elastic   bool // the size follows the machine
 	preparing int  // how many jobs wait for a measurement, or for their cluster
 	changed   chan struct{}
 }
@@ -49,11 +50,11 @@ func (j *jobs) share(u use) int {
 	return j.size
 }
 
-// steps returns how many findings the repetitions can serve at a time. A step has about three runs.
+// steps returns how many findings the repetitions can serve at a time. Most steps have two runs.
 func (j *jobs) steps() int {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return max(1, (j.share(repeating)+1)/3)
+	return max(1, j.share(repeating)/2)
 }
 
 // urge sets the urgency.
@@ -66,11 +67,17 @@ func (j *jobs) urge(urgency int) {
 	}
 }
 
-// take takes a job if one is free.
+// take takes a job if one is free. A run of the search may keep its job for minutes, and each step
+// of a finding would wait for that. So if the size follows the machine, repetitions may exceed it a
+// little until the search has given way.
 func (j *jobs) take(u use) (ok bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	ok = j.taken[u] < j.share(u) && j.taken[searching]+j.taken[repeating] < j.size
+	size := j.size
+	if u == repeating && j.elastic {
+		size += size / 4
+	}
+	ok = j.taken[u] < j.share(u) && j.taken[searching]+j.taken[repeating] < size
 	if ok {
 		j.taken[u]++
 	}
@@ -143,7 +150,7 @@ func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, o
 		idle = (idle + now) / 2 // the start of a cluster takes all processors for a moment
 		j.change(func() {
 			taken := j.taken[searching] + j.taken[repeating]
-			j.busy = idle < leastIdle
+			j.busy, j.elastic = idle < leastIdle, least < most
 			if busy++; !j.busy || taken > least {
 				busy = 0
 			}

@@ -176,3 +176,19 @@ func TestRepeat_SlowRun(t *testing.T) {
 		}
 	})
 }
+
+// Repetitions do not wait for long runs of the search, unless the user has fixed the number of
+// jobs.
+func TestJobs_RepetitionsGoAhead(t *testing.T) {
+	for elastic, want := range map[bool]int{false: 0, true: 2} {
+		j := newJobs(8)
+		for j.take(searching) {
+		}
+		j.examining, j.elastic = true, elastic
+		for j.take(repeating) {
+		}
+		if j.taken != [2]int{8, want} || !j.crowded() {
+			t.Errorf("elastic: %v; the jobs are %+v", elastic, j)
+		}
+	}
+}
