@@ -100,7 +100,11 @@ func (s *State) left(f *Finding) time.Duration {
 	if share == 0 { // what few runs have shown may need many attempts to come back
 		runs, share = runs+confirm, min(2.0/3, float64(1+len(f.Runs))/float64(3+f.Missed))
 	}
-	left := time.Duration(float64(max(s.took(f), time.Second)) * float64(runs) / share)
+	took := s.took(f)
+	if first := s.Seen[f.Runs[0]]; f.stuck() && first != nil { // only its count waits for the proof
+		took = min(took, first.Took+s.Learned.Startup)
+	}
+	left := time.Duration(float64(max(took, time.Second)) * float64(runs) / share)
 	if f.stuck() && f.Stage < counting {
 		left += stuckProof
 	}

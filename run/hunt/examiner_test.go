@@ -29,6 +29,8 @@ func TestNext(t *testing.T) {
 		"one without a control":   {slow, &Finding{Runs: []int{1}, Stage: counting, Share: 1, Ready: true}},
 		"one that it can finish": {&Finding{Runs: []int{1}, Stage: counting, Share: 1, Ready: true},
 			begun(shrinkingFaults, 600, 1, 0)},
+		"the control of a stuck system": {&Finding{Anomalies: []string{checker.NoRecovery}, Runs: []int{1},
+			Stage: controlling, Share: 1, Took: 20 * time.Minute}, slow},
 		"one that is open": {slow, &Finding{Examined: true}},
 	} {
 		s := &State{For: 20 * time.Minute, Findings: []*Finding{c.second, c.first},

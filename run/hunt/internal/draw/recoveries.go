@@ -56,8 +56,14 @@ func (e *episode) recoveries() (all steps) {
 		return layout.Holds(node) && !slices.Contains(layout.Spares, node)
 	})...))
 	later := e.number > 8*GroupSize && e.chance(33) // long hunts also try the calls after these
+	// Each call costs two recoveries, so a run of a slow system strikes at only some of them.
+	const quickRecovery = 4 * time.Second
+	slow := e.lessons.Pace.Recovery > quickRecovery
 	for _, c := range callsOfRecovery {
 		for i := 0; i < c.hits && e.calls(c.name); i++ {
+			if slow && !e.chance(int(100*quickRecovery/e.lessons.Pace.Recovery)) {
+				continue
+			}
 			hit := 1 + i
 			if later {
 				hit += c.hits

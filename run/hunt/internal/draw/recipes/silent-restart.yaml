@@ -1,0 +1,8 @@
+# A node restarts during a short cut, so the others see no connection close, as after a reboot. It
+# shows nodes that still rely on what its old process knew, such as that it leads.
+weight: 6
+steps:
+  - partition: [$nodes, rest]
+    name: silent
+    at-once: true
+    meanwhile: [{$crash: nodes of silent, for: 10ms}]
