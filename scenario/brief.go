@@ -53,8 +53,8 @@ func (s *Scenario) asDocument() (doc *yaml.Node, same func() bool, err error) {
 }
 
 // pruneBesideSchedule prunes the document of a scenario with a long schedule, which would be read
-// again for each field. It prunes a scenario with one short step instead, and then puts the schedule
-// back. It changes nothing and returns false if the schedule needs more of the fields.
+// again for each field. It prunes a scenario with one short step instead, and then puts the
+// schedule back. It changes nothing and returns false if the schedule needs more of the fields.
 func (s *Scenario) pruneBesideSchedule(doc *yaml.Node, same func() bool) bool {
 	const long = 12 // steps
 	steps := 0
