@@ -19,6 +19,7 @@ import (
 func TestStuckAgain(t *testing.T) {
 	const text = `
 name: wedged
+seed: 1
 cluster: {runtime: process, system: plain-memory, nodes: 3, options: {defects: [wedged]}}
 workload: {name: register, clients: 3, rate: 10/s, duration: 1m, stop: after-faults}
 checks: [recovery]
@@ -43,7 +44,7 @@ checks: [recovery]
 			{kill, "ERROR no marker", time.Hour, false},
 		} {
 			s, err := scenario.Parse("", []byte(text),
-				"nemesis=[{at: 1s, sequence: ["+c.fault+", {until: written, within: 10s}]}]")
+				"nemesis=[{at: 1s, sequence: [{until: written, within: 30s}, "+c.fault+", {until: written, within: 10s}]}]")
 			if err != nil {
 				t.Fatal(err)
 			}
