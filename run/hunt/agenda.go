@@ -44,10 +44,10 @@ func (s *State) underway() (steps int) {
 
 // outranked reports whether a free finding is worth ending the repetitions of this one.
 func (s *State) outranked(f *Finding) bool {
-	other := s.next()
 	if f.proving() { // it keeps no other finding waiting
 		return false
 	}
+	other := s.next()
 	if other == nil || s.urgent(other) != s.urgent(f) {
 		return other != nil && s.urgent(other)
 	}

@@ -15,8 +15,8 @@ import (
 )
 
 // A run needs minutes to prove that a system does not come back, and shrinking needs dozens of
-// runs. So these only wait for seconds, and then count the system as stuck. That proves nothing:
-// only whole runs give a finding its count, its report and its control.
+// runs. So these wait only as long as a recovery usually takes, and then count the system as stuck.
+// That proves nothing: only whole runs give a finding its count, its report and its control.
 
 // stuckCheck is how often the smallest scenario of such a finding runs.
 const stuckCheck = 4
