@@ -25,6 +25,7 @@ import (
 //	2.0 link n1 n5         n1 and n5 lose their link, both ways
 //	2.0 kill n1
 //	2.0 hold n1            the links between the clients and n1 are cut
+//	2.0 eio n1             a call to the disk of n1 fails, and n1 goes on
 //	3.0 heal
 //	3.0 refuses n1         n1 refuses to start from its damaged disk
 //	3.5 stall 0.3 n2       n2 stood still for 0.3 s until now; without a node, the controller did
@@ -84,7 +85,7 @@ func (p *player) step(w []string) {
 			e.Node = w[3]
 		}
 		p.add(at, e)
-	case slices.Contains([]string{"cut", "link", "hold", "kill", "heal"}, w[1]):
+	case slices.Contains([]string{"cut", "link", "hold", "kill", "eio", "heal"}, w[1]):
 		p.strike(at, w[1], w[2:])
 	case w[1] == "refuses":
 		p.add(at, history.Event{Process: history.Nemesis, Kind: history.Info, F: history.Refused, Node: w[2],
@@ -139,6 +140,8 @@ func (p *player) strike(at time.Duration, what string, nodes []string) {
 	switch what {
 	case "hold":
 		kind, f.Clients = "cut", nodes
+	case "eio":
+		kind, f.Nodes, f.Effects = "disk-error", nodes, history.On(nodes, history.DiskError)
 	case "link":
 		kind, f.What = "cut", nodes[0]+"<->"+nodes[1]
 		f.Cut = [][2]string{{nodes[0], nodes[1]}, {nodes[1], nodes[0]}}

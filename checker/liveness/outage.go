@@ -50,7 +50,7 @@ func outage(k *timeline) (*checker.Anomaly, string) {
 		if g.length() <= limit || len(s.servedIn(interval{0, g.from + 1})) == 0 || !k.askedAll(g, waiting) {
 			continue
 		}
-		if k.away(g.from) > 1 { // a failover shows that it can spare one node, and a key may have three replicas
+		if len(k.away(g.from)) > 1 { // a failover shows that it can spare one node, and a key may have three replicas
 			continue
 		}
 		text := describeOutage(g, what, waiting)
@@ -163,10 +163,22 @@ func waitingIn(ops []history.Operation, w interval) (waiting []history.Operation
 	return waiting
 }
 
-// away returns how many members are outside of the majority at a time.
-func (k *timeline) away(t time.Duration) int {
+// away returns the members that are outside of the majority at a time.
+func (k *timeline) away(t time.Duration) []string {
 	members := slices.Clone(k.h.Members(t).Or(k.reach.nodes).Nodes)
-	return len(slices.DeleteFunc(members, func(node string) bool { return k.reach.at(t).hasMajority[node] }))
+	return slices.DeleteFunc(members, func(node string) bool { return k.reach.at(t).hasMajority[node] })
+}
+
+// spare returns the members of which the system must be able to spare any one at a time.
+func (k *timeline) spare(t time.Duration) []string {
+	if away := k.away(t); len(away) > 0 {
+		return away
+	}
+	members, e := k.h.Members(t).Or(k.reach.nodes), k.reach.at(t)
+	return slices.DeleteFunc(slices.Clone(members.Nodes), func(spared string) bool {
+		linked := func(a, b string) bool { return b != spared && e.linked(a, b) }
+		return !slices.ContainsFunc(members.Nodes, func(n string) bool { return n != spared && members.Reaches(n, linked) })
+	})
 }
 
 // askedAll reports whether clients asked each node of the majority in the second half of a gap.
@@ -187,7 +199,7 @@ func (k *timeline) excuseOutage(g gap, limit time.Duration, ops, waiting []histo
 		return fmt.Sprintf("%s for %s of it", k.stoodStill(g.interval), checker.ShowSpan(still))
 	}
 	answers := refusals(waiting)
-	if lacking := nodes.Exhausted(answers); lacking != "" {
+	if lacking := nodes.Exhausted(k.h, answers); lacking != "" {
 		return fmt.Sprintf("the answers say %q", lacking)
 	}
 	if strings.Contains(answers, "client program") {
@@ -196,7 +208,7 @@ func (k *timeline) excuseOutage(g gap, limit time.Duration, ops, waiting []histo
 	if overloaded(ops, waiting, g.from) {
 		return "the last successes took nearly as long as the clients waited"
 	}
-	return nodes.Lingering(k.h, g.from)
+	return nodes.Lingering(k.h, g.from, k.spare(g.from))
 }
 
 // overloaded reports whether the clients may only have given up too early: some did so without an

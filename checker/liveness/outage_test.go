@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/history"
 )
 
 // asking writes the lines of clients that ask the nodes n2 to n5 once a second.
@@ -62,6 +63,29 @@ func TestOutage(t *testing.T) {
 		check := Checker{Limits{Outage: 20 * time.Second}}.Check(t.Context(), h)
 		if note := Outage(h); check.Verdict != c.want || strings.HasPrefix(note, "Outage: no write") != c.named {
 			t.Errorf("%s: %v: %s; the note is %q", name, check.Verdict, check.Message, note)
+		}
+	}
+}
+
+// A node may stop writing after a disk error, but a majority without it must serve.
+func TestOutage_AfterDiskError(t *testing.T) {
+	for faults, want := range map[string]checker.Verdict{
+		"1 eio n1\n1 heal":                                checker.Invalid,
+		"1 eio n1\n1 heal\n1 eio n1\n1 heal":              checker.Invalid,
+		"1 eio n1\n1 heal\n1.1 cut n1":                    checker.Invalid,
+		"1 eio n1 n2\n1 heal":                             checker.Unknown,
+		"1 eio n1\n1 heal\n1 eio n2\n1 heal":              checker.Unknown,
+		"1 eio n2\n1 heal\n1.1 cut n1":                    checker.Unknown,
+		"1 eio n2\n1 heal\n1 kill n2\n1 heal\n1.1 cut n1": checker.Invalid,
+	} {
+		h := script(t, asking(0, 1, "ok")+faults+"\n"+asking(2, 26, "fail")+"25.8 c1 n1 call\n25.9 c1 fail")
+		for i := range h.Operations {
+			if o := &h.Operations[i]; o.Outcome == history.Fail {
+				o.Error = "append: input/output error"
+			}
+		}
+		if check := (Checker{Limits{Outage: 20 * time.Second}}).Check(t.Context(), h); check.Verdict != want {
+			t.Errorf("%q: %v, want %v: %s", faults, check.Verdict, want, check.Message)
 		}
 	}
 }

@@ -25,7 +25,8 @@ import (
 //	slow disk      for the aftermath                    never
 //	command        for the aftermath                    until it has served one after the aftermath
 //
-// A failing disk and a disk error never excuse a segmentation fault.
+// A failing disk and a disk error never excuse a segmentation fault. A disk error excuses no outage
+// of a majority that does not need its node: see Lingering.
 
 // aftermath is how long after a fault a node may still exit because of it.
 const aftermath = 10 * time.Second
@@ -35,6 +36,8 @@ var (
 	scarce = lazy.Regexp(`(?i)no space left|disk (is )?full|disk fail|quota exceeded|read-only file system|` +
 		`(input/output|i/o|disk) error|out of memory|cannot allocate memory|too many open files|` +
 		`resource temporarily unavailable|address (already )?in use|EADDRINUSE|transport endpoint is not connected`)
+	// unreadable matches those of them that a fault of a disk causes.
+	unreadable = lazy.Regexp(`(?i)disk fail|(input/output|i/o|disk) error`)
 	// exhausted matches the refusals of a system that the workload has filled.
 	exhausted = lazy.Regexp(`(?i)\b(full|quota|oom|maxmemory|no ?space|space exceeded|too (large|big|long))\b`)
 	// untimely matches the complaints about a time that a wrong clock has left in the data.
@@ -76,8 +79,11 @@ func excuseExit(h *history.History, x history.Exit) string {
 }
 
 // Exhausted returns the words in the answers of a system that blame the workload or the machine, or
-// "".
-func Exhausted(answers string) string {
+// "". After a fault of a disk, an I/O error blames neither.
+func Exhausted(h *history.History, answers string) string {
+	if diskFailed(h) {
+		answers = unreadable().ReplaceAllString(answers, "")
+	}
 	return cmp.Or(exhausted().FindString(answers), scarce().FindString(answers))
 }
 
@@ -85,7 +91,7 @@ func Exhausted(answers string) string {
 // bug explains it. A node may wait for the others, so their excuses count too.
 func excuseNoService(h *history.History, x history.Exit) string {
 	answers, _, _ := strings.Cut(x.Text, history.LastLine)
-	lacking := Exhausted(answers)
+	lacking := Exhausted(h, answers)
 	if !diskFailed(h) {
 		lacking = cmp.Or(lacking, scarce().FindString(x.Words))
 	}
@@ -116,11 +122,12 @@ func excuseAtEnd(h *history.History, x history.Exit) string {
 			return checker.FaultText(f) + " may still be active"
 		}
 	}
-	return firstCause(h, x, lingers(h, x))
+	return firstCause(h, x, lingers(h, x, ""))
 }
 
-// lingers returns the test for a fault that is over, but may have left the cause of a failure.
-func lingers(h *history.History, x history.Exit) func(*history.FaultLife, history.Effects) bool {
+// lingers returns the test for a fault that is over, but may have left the cause of a failure. A
+// disk error of the spared node does not count.
+func lingers(h *history.History, x history.Exit, spared string) func(*history.FaultLife, history.Effects) bool {
 	return func(f *history.FaultLife, effects history.Effects) bool {
 		// A monotonic clock that has its rate again has left nothing behind, unlike a wall clock.
 		if len(effects[history.ClockWrong]) > 0 && f.F != "clock" {
@@ -130,7 +137,9 @@ func lingers(h *history.History, x history.Exit) func(*history.FaultLife, histor
 			return !wroteBetween(h, x.Node, f.Healed+aftermath, x.At)
 		}
 		if nodes := effects[history.DiskError]; len(nodes) > 0 { // a node may stop writing until its restart
-			return slices.ContainsFunc(nodes, func(node string) bool { return outlived(h, f, node, x.At) })
+			return slices.ContainsFunc(nodes, func(node string) bool {
+				return node != spared && outlived(h, f, node, x.At)
+			})
 		}
 		return len(damaged(h, f, x.At)) > 0
 	}
@@ -145,10 +154,15 @@ func outlived(h *history.History, f *history.FaultLife, node string, at time.Dur
 }
 
 // Lingering names a fault that is over, but may still keep the cluster from serving at a time. It
-// returns "" if there is none.
-func Lingering(h *history.History, at time.Duration) string {
+// returns "" if there is none. The cluster must serve without any one of the spare nodes, so such a
+// node may stop writing after a disk error, but must not stop the others.
+func Lingering(h *history.History, at time.Duration, spare []string) string {
 	x := history.Exit{At: at}
-	return firstCause(h, x, lingers(h, x))
+	cause := func(spared string) string { return firstCause(h, x, lingers(h, x, spared)) }
+	if slices.ContainsFunc(spare, func(node string) bool { return cause(node) == "" }) {
+		return ""
+	}
+	return cause("")
 }
 
 // firstCause names the first fault before a failure that may be its cause, or returns "".

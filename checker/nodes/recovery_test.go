@@ -27,6 +27,8 @@ func TestRecovery_Excuses(t *testing.T) {
 		"damage":            {fault("damage-files", history.Damaged, over), "no leader", "damage-files may be the cause"},
 		"a full disk":       {fault("full-disk", history.DiskFailed, over), "no leader", ""},
 		"an old log line":   {fault("full-disk", history.DiskFailed, over), "no leader" + logged, ""},
+		"an old I/O error":  {fault("broken-disk", history.DiskFailed, over), "input/output error", ""},
+		"a broken machine":  {fault("kill", history.Down, over), "input/output error", "the workload or the machine"},
 		"a full machine":    {fault("kill", history.Down, over), "no leader" + logged, "the workload or the machine"},
 		"a command":         {fault("run", history.Commanded, over), "no leader", "run may be the cause"},
 		"not proved gone":   {fault("pause", history.Paused, -1), "no leader", "pause may still be active"},

@@ -176,12 +176,13 @@ func (d draft) wholeRun(r *Recipe) (*scenario.Scenario, error) {
 	if r.Scope == Theme {
 		w.forTheme()
 	}
-	written, err := w.follow(r, w.newEpisode(w.selector()))
+	e := w.newEpisode(w.selector())
+	written, err := w.follow(r, e)
 	if err != nil {
 		return nil, err
 	}
-	if w.beside != nil {
-		return w.accept(written, w.beside)
+	if written = e.withRestarts(written); w.beside != nil {
+		return w.accept(written, e.withRestarts(w.beside))
 	}
 	return w.accept(written)
 }
