@@ -87,11 +87,11 @@ func (c *client) Resume(ctx context.Context) {
 }
 
 // settle deals with the connection after an answer. After an info, it may be dead, or still bring
-// the answer of the database.
+// the answer of the database. A consumer that has not closed it would keep messages that seem lost.
 func (c *client) settle(r reply) {
 	switch {
 	case r.Type != history.Info:
-	case r.Reopen == true:
+	case r.Reopen == true && !c.session.run.Consumers:
 		c.open = false
 	default:
 		_ = c.dismiss(nil)

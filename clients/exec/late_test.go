@@ -41,6 +41,7 @@ func TestClient_LateAnswer(t *testing.T) {
 		{"fail", `"type":"fail","error":"no"`, true, "1"},
 		{"info", `"type":"info"`, true, ""},
 		{"reopen", `"type":"info","reopen":true`, true, "2"},
+		{"consumer", `"type":"info","reopen":true`, true, ""},
 		{"another id", `"id":99,"type":"ok","value":-1`, true, ""},
 		{"not awaited", `"type":"ok","value":-1`, false, ""},
 	} {
@@ -52,7 +53,9 @@ func TestClient_LateAnswer(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(dir, "late.sh"), []byte(lateProgram), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			s, err := d.Start(clients.Run{Dir: dir, Report: reported.add})
+			d.Spares = new(int)
+			*d.Spares = 1
+			s, err := d.Start(clients.Run{Dir: dir, Report: reported.add, Consumers: c.name == "consumer"})
 			if err != nil {
 				t.Fatal(err)
 			}

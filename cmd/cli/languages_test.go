@@ -207,6 +207,9 @@ func meetErrors(t *testing.T, l language, folder string) {
 		if a := write(within); a.Kind != m.want {
 			t.Errorf("the server %s: %+v, want %s", m.name, a, m.want)
 		}
+		if spent := client.(workload.Spared).Spent(); spent != (m.name == "is silent") {
+			t.Errorf("the server %s: the program must be replaced: %v", m.name, spent)
+		}
 		mood.Store(0)
 		if a := write(time.Minute); a.Kind != history.OK {
 			t.Errorf("after the server %s: %+v", m.name, a)

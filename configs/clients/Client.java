@@ -20,6 +20,9 @@ public class Client {
         db.send(HttpRequest.newBuilder(url.resolve("/status")).build(), HttpResponse.BodyHandlers.ofString());
     }
 
+    /** Closes the connection after an unknown outcome. If it throws, schism starts another program. */
+    void close() throws Exception {} // the garbage collector closes an HttpClient
+
     /** Creates tables, queues or topics. This store needs none. */
     void setup() {}
 
@@ -53,6 +56,15 @@ public class Client {
         return answer;
     }
 
+    boolean closed() {
+        try {
+            close();
+            return true;
+        } catch (Exception e) {
+            return false;
+        }
+    }
+
     public static void main(String[] args) throws IOException {
         Client client = null;
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in));
@@ -73,6 +85,9 @@ public class Client {
                 // schism repeats open and setup. An operation may have happened.
                 boolean repeat = f.equals("open") || f.equals("setup");
                 answer = answer(repeat ? "fail" : "info", "error", new JsonPrimitive(e.toString()));
+            }
+            if (answer.get("type").getAsString().equals("info")) {
+                answer.addProperty("reopen", client.closed());
             }
             answer.add("id", request.get("id"));
             System.out.println(answer);

@@ -7,6 +7,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"io"
 	"net/http"
 	"os"
 )
@@ -17,15 +18,25 @@ var ops = map[string]string{"read": "get", "write": "put", "cas": "cas", "append
 	"enqueue": "append", "dequeue": "pop"}
 
 // DB is a connection to one node.
-type DB struct{ url string }
+type DB struct {
+	client *http.Client
+	url    string
+}
 
 // connect returns an error if the node cannot be reached.
 func connect(address string) (*DB, error) {
-	response, err := http.Get("http://" + address + "/status")
+	client := &http.Client{Transport: new(http.Transport)}
+	response, err := client.Get("http://" + address + "/status")
 	if err != nil {
 		return nil, err
 	}
-	return &DB{"http://" + address + "/v1/op"}, response.Body.Close()
+	return &DB{client, "http://" + address + "/v1/op"}, response.Body.Close()
+}
+
+// Close is called after an unknown outcome. Without this method, schism starts another program.
+func (db *DB) Close() error {
+	db.client.CloseIdleConnections()
+	return nil
 }
 
 // setup creates tables, queues or topics. This store needs none.
@@ -47,7 +58,7 @@ func (db *DB) do(f, key string, value json.RawMessage) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	response, err := http.Post(db.url, "application/json", bytes.NewReader(text))
+	response, err := db.client.Post(db.url, "application/json", bytes.NewReader(text))
 	if err != nil {
 		return Answer{}, err
 	}
@@ -73,10 +84,11 @@ func (db *DB) do(f, key string, value json.RawMessage) (Answer, error) {
 
 // Answer is a line for schism.
 type Answer struct {
-	ID    int64           `json:"id"`
-	Type  string          `json:"type"`
-	Value json.RawMessage `json:"value"`
-	Error string          `json:"error,omitempty"`
+	ID     int64           `json:"id"`
+	Type   string          `json:"type"`
+	Value  json.RawMessage `json:"value"`
+	Error  string          `json:"error,omitempty"`
+	Reopen bool            `json:"reopen,omitempty"`
 }
 
 func main() {
@@ -103,7 +115,10 @@ func main() {
 		if err != nil && (request.F == "open" || request.F == "setup") {
 			answer = Answer{Type: "fail", Error: err.Error()} // schism repeats these
 		} else if err != nil {
-			answer = Answer{Type: "info", Error: err.Error()} // it may have happened; a new program follows
+			answer = Answer{Type: "info", Error: err.Error()} // it may have happened
+		}
+		if connection, ok := any(db).(io.Closer); ok && answer.Type == "info" {
+			answer.Reopen = connection.Close() == nil
 		}
 		answer.ID = request.ID
 		if out.Encode(answer) != nil {

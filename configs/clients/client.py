@@ -7,6 +7,7 @@ OPS = {"read": "get", "write": "put", "cas": "cas", "append": "append", "add": "
 
 
 def connect(address):
+    """After an unknown outcome, the connection's close() is called, and then this again."""
     db = http.client.HTTPConnection(address)
     db.connect()
     return db
@@ -33,7 +34,17 @@ def do(db, f, key, value):
 
 
 # KEEP the rest. It reads the requests of schism, and writes the answers.
+def closed(db):
+    """Without a close() that works, schism starts another program."""
+    try:
+        db.close()
+        return True
+    except Exception:
+        return False
+
+
 def serve():
+    db = None
     for line in sys.stdin:
         request = json.loads(line)
         answer = {"type": "ok"}
@@ -48,6 +59,8 @@ def serve():
             # schism repeats open and setup. An operation may have happened.
             repeat = request["f"] in ("open", "setup")
             answer = {"type": "fail" if repeat else "info", "error": repr(e)}
+        if answer["type"] == "info":
+            answer["reopen"] = closed(db)
         print(json.dumps({"id": request["id"], **answer}), flush=True)
 
 

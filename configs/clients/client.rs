@@ -73,6 +73,10 @@ fn main() -> Result<(), Box<dyn Error>> {
             let kind = if request["f"] == "open" || request["f"] == "setup" { "fail" } else { "info" };
             json!({"type": kind, "error": e.to_string()})
         });
+        if reply["type"] == "info" {
+            db = None; // this closes the connection, and schism sends open again
+            reply["reopen"] = json!(true);
+        }
         reply["id"] = request["id"].clone();
         println!("{reply}");
     }
