@@ -58,6 +58,9 @@ func outage(k *timeline) (*checker.Anomaly, string) {
 			doubt = fmt.Sprintf("Outage: %s. The system may not be to blame: %s.", text, why)
 			continue
 		}
+		if nodes.Lingering(k.h, g.from, nil) != "" {
+			text += ". One node has had a disk error and may refuse to write, but the others are a majority without it"
+		}
 		return &checker.Anomaly{
 			Name: checker.Unavailable, Focus: g.waiting, Ops: g.operations(), Faults: k.faultsIn(g.interval),
 			Message: "Unavailable: " + text + ".",

@@ -84,8 +84,14 @@ func TestOutage_AfterDiskError(t *testing.T) {
 				o.Error = "append: input/output error"
 			}
 		}
-		if check := (Checker{Limits{Outage: 20 * time.Second}}).Check(t.Context(), h); check.Verdict != want {
+		check := Checker{Limits{Outage: 20 * time.Second}}.Check(t.Context(), h)
+		if check.Verdict != want {
 			t.Errorf("%q: %v, want %v: %s", faults, check.Verdict, want, check.Message)
+		}
+		for _, a := range check.Anomalies {
+			if restarted := strings.Contains(faults, "kill"); strings.Contains(a.Message, "disk error") == restarted {
+				t.Errorf("%q: %s", faults, a.Message)
+			}
 		}
 	}
 }
