@@ -21,11 +21,10 @@ client:
   write: {http: "PUT /{{.Key}}", body: "{{.Value}}", ok: done}
   fail: /database is locked/
 workload:
-  clients: 3
-  rate: 60/s
+  clients: 2
+  rate: 5/s
   keys: 1
-  mix: {read: 1, write: 1}
-  writes-at: n1 # the first leader
+  mix: {read: 1} # these reads also use up the connections of n3 to the first leader, n1
   reads-at: n3
   duration: 5m # maximum
   stop: after-faults
@@ -33,31 +32,27 @@ variants:
   anomaly:
     nemesis:
       - at: 1s
-        sequence:
-          - one-way: {from: rest, to: n1} # the others get a write, but n1 does not hear that
-            name: cut
-            meanwhile:
-              - load: 0/s
-                meanwhile:
-                  - {wait: 10s} # they elect a leader, which commits the write
-                  - {ask: {f: read, key: x, at: n3, timeout: 20s}}
-                  - {ask: {f: write, key: x, at: n3}}
-                  - {end: cut}
-                  - {wait: 8s} # n1 finds that leader, and sends the write again
-                  - {ask: {f: read, key: x, at: n3}}
-    expect: {verdict: invalid, allow: [duplicate-apply, stale-read, non-linearizable]}
+        one-way: {from: rest, to: n1} # the others get a write, but n1 does not hear that
+        name: cut
+        meanwhile:
+          - {ask: {f: write, key: x, at: n1, name: old, background: true, timeout: 2m}}
+          - {wait: 10s} # they elect a leader, which commits the write
+          - {ask: {f: read, key: x, at: n3, timeout: 30s, expect: ok}}
+          - {ask: {f: write, key: x, at: n3, timeout: 30s, expect: ok}}
+          - {end: cut}
+          - {until: answered old, within: 2m} # n1 finds that leader, and sends the write again
+          - {ask: {f: read, key: x, at: n3, timeout: 30s, expect: ok}}
+    expect: {verdict: invalid, anomalies: [duplicate-apply]}
   control:
     nemesis:
       - at: 1s
-        sequence:
-          - one-way: {from: n1, to: rest}
-            name: cut
-            meanwhile:
-              - load: 0/s
-                meanwhile:
-                  - {wait: 10s}
-                  - {ask: {f: read, key: x, at: n3, timeout: 20s}}
-                  - {ask: {f: write, key: x, at: n3}}
-                  - {end: cut}
-                  - {wait: 8s}
-                  - {ask: {f: read, key: x, at: n3}}
+        one-way: {from: n1, to: rest}
+        name: cut
+        meanwhile:
+          - {ask: {f: write, key: x, at: n1, name: old, background: true, timeout: 2m}}
+          - {wait: 10s}
+          - {ask: {f: read, key: x, at: n3, timeout: 30s, expect: ok}}
+          - {ask: {f: write, key: x, at: n3, timeout: 30s, expect: ok}}
+          - {end: cut}
+          - {until: answered old, within: 2m}
+          - {ask: {f: read, key: x, at: n3, timeout: 30s, expect: ok}}

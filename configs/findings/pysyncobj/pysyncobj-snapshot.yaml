@@ -1,4 +1,5 @@
 # The leader is cut off six times. The variants differ in how often nodes take a snapshot.
+# The bug needs a tick between two parts of a snapshot. Small parts stand for a large snapshot.
 name: pysyncobj-snapshot
 description: >-
   In PySyncObj 0.3.11, partitions alone lose writes. A deposed leader raises its commit index when
@@ -12,7 +13,7 @@ cluster:
   version: 0.3.11
   nodes: 3
   ports: {client: 8000, peer: 4321}
-  command: --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}} --compact 20
+  command: --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}} --part 8 --compact 20
   leader: {http: GET /status, value: .leader}
 client:
   read: {http: POST /, body: '{"f":"read","key":"{{.Key}}"}', value: .value, absent: .value == null}
@@ -37,4 +38,5 @@ variants:
       allow: [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable]
   control:
     cluster:
-      command: --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}} --compact 1000000
+      command: >-
+        --http {{.Addr "client"}} --raft {{.Addr "peer"}} --peers {{list .Peers "{peer}"}} --part 8 --compact 1000000

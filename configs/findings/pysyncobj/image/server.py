@@ -15,6 +15,7 @@ parser.add_argument("--http", help="address for clients, host:port")
 parser.add_argument("--raft", help="address for peers, host:port")
 parser.add_argument("--peers", help="the other nodes' raft addresses, with commas")
 parser.add_argument("--compact", type=int, default=5000, help="entries between snapshots")
+parser.add_argument("--part", type=int, default=2**16, help="bytes in each part of a snapshot that is sent")
 args = parser.parse_args()
 logging.basicConfig(level=logging.INFO)
 
@@ -23,6 +24,7 @@ class Store(pysyncobj.SyncObj):  # type: ignore[misc]
     def __init__(self) -> None:
         super().__init__(args.raft, args.peers.split(","), pysyncobj.SyncObjConf(
             journalFile="journal", fullDumpFile="dump", logCompactionMinEntries=args.compact, autoTick=False,
+            logCompactionBatchSize=args.part,
             onStateChanged=lambda old, new: logging.info("state %d -> %d", old, new)))
         self.data: dict[str, Any] = {}
 
