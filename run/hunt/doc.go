@@ -40,7 +40,7 @@
 //     not start on them.
 //   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that came just
 //     before it. Files that are rewritten in place come first, then renames, then the rarest kinds
-//     (moments.go).
+//     (moments.go). Disk errors strike the calls that are frequent.
 //
 // # How a finding is examined
 //

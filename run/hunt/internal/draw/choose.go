@@ -181,6 +181,7 @@ func (d draft) wholeRun(r *Recipe) (*scenario.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
+	w.lessons.aimDiskErrors(join(written, w.beside))
 	if written = e.withRestarts(written); w.beside != nil {
 		return w.accept(written, e.withRestarts(w.beside))
 	}

@@ -2,16 +2,34 @@ package draw
 
 import (
 	"slices"
+	"strings"
 
+	"schism/cluster"
 	"schism/nemesis"
 )
 
-// A correct node may refuse to write from a disk error until its restart. A run that waited for
-// such a node could prove nothing. So it restarts the node first, which also shows what the error
-// has left on its disk.
+// aimDiskErrors lets disk errors strike a call that the system makes for its clients. Some systems
+// never fsync, and others write only to mapped files.
+func (l Lessons) aimDiskErrors(list steps) {
+	other := map[string]string{cluster.CallWrite: cluster.CallFsync, cluster.CallFsync: cluster.CallWrite}
+	each(list, func(s *step) {
+		if f, ok := s.Fault.(*nemesis.DiskError); ok && f.Files == "" && !l.often(f.Call) && l.often(other[f.Call]) {
+			f.Call = other[f.Call]
+		}
+	})
+}
 
-// withRestarts returns the steps with those restarts. If only one node has had an error, a system
-// with a failover owes a write before that.
+// often reports whether runs have shown a call more often than the starts of nodes explain.
+func (l Lessons) often(call string) bool {
+	const least = 20 // in a run
+	return slices.ContainsFunc(l.Moments, func(m Moment) bool {
+		return strings.HasPrefix(m.Call, call+" ") && m.Count >= least*m.Runs
+	})
+}
+
+// withRestarts restarts the nodes that have had a disk error, before the steps wait for them. A
+// correct node may refuse to write until then, and the restart shows what the error has left on its
+// disk. If only one node has had an error, a system with a failover owes a write before that.
 func (e *episode) withRestarts(list steps) (all steps) {
 	if !e.can("kill") {
 		return list

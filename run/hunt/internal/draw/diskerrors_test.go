@@ -5,7 +5,28 @@ import (
 	"testing"
 
 	"schism/nemesis"
+	"schism/run/internal/census"
 )
+
+func TestAimDiskErrors(t *testing.T) {
+	s := surveyed(t, store, everything...)
+	for _, c := range []struct {
+		fsyncs, writes int // in two runs
+		want           string
+	}{
+		{400, 6, "fsync"}, {6, 400, "write"}, {400, 400, "fsync write"}, {6, 6, "fsync write"},
+	} {
+		l := Lessons{Moments: []Moment{
+			{Kind: census.Kind{Call: "fsync log", Count: c.fsyncs}, Runs: 2},
+			{Kind: census.Kind{Call: "write log", Count: c.writes}, Runs: 2},
+		}}
+		for _, call := range []string{"fsync", "write"} {
+			if got := writes(t, s, "refused-write", l, "call: "+call); got != strings.Contains(c.want, call) {
+				t.Errorf("%+v: a disk error strikes %s: %v", c, call, got)
+			}
+		}
+	}
+}
 
 func TestWithRestarts(t *testing.T) {
 	d, err := surveyed(t, store, everything...).newDraft(Lessons{Turns: make(Turns)}, 1, 1)
