@@ -53,7 +53,9 @@ func TestRun_ComposeServices(t *testing.T) {
 	runtest.NeedCompose(t)
 	s := loadScenario(t, filepath.Join(composeFolder(t, sound), "scenario.yaml"), "require.refused=[]",
 		"cluster.clients-at=[db1, db2]", "cluster.data-at=[db1, db2, db3]",
-		"nemesis=[{at: 1s, for: 3s, partition: [db1, [rest, proxy, clients]]}, {at: 5s, wait: 2s}]")
+		// Clients do not reach db3, so it must not lead at the end.
+		`nemesis=[{at: 1s, sequence: [{for: 3s, partition: [db1, [rest, proxy, clients]]},
+			{partition: [db3, rest], meanwhile: [{until: written, within: 1m}]}, {wait: 2s}]}]`)
 	outcome, h := mustRun(t.Context(), t, s, options(t, ""))
 	if f := h.Faults[0]; f.Bit == nil || !*f.Bit || f.Healed < 0 || len(outcome.Result.Anomalies) > 0 ||
 		!slices.Contains(f.Resolved().Cut, [2]string{"db1", "proxy"}) {

@@ -3,6 +3,7 @@ package clustertest
 import (
 	"errors"
 	"fmt"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -79,6 +80,7 @@ func failCall(t *testing.T, b *bench, disks cluster.DiskCalls) {
 			}
 		}
 		call, err := disks.HeldDiskCall(t.Context(), "n2")
+		call.File = path.Base(call.File) // in a compose file, each volume is a folder of the disk
 		if want := (cluster.DiskCall{Name: name, File: "note", Failed: 2}); err != nil || call != want {
 			t.Errorf("the disk reports %#v, want %#v: %v", call, want, err)
 		}

@@ -102,15 +102,22 @@ type outcome struct {
 }
 
 // await repeats a round of requests until it has no failures, or the system has had its time since
-// began.
+// began. The last round begins after that time.
 func (p *prober) await(ctx context.Context, what string, began time.Time, round func() []failure) outcome {
 	limit := p.Patience()
 	pending.Next(ctx, fmt.Sprintf("%s, for %v, or longer on a busy machine", what, limit.Round(time.Second)))
 	defer func() { p.last = false }()
 	var waited, had time.Duration // had is the part of the wait that counts
+	count := func() {
+		share := p.Share()
+		if p.prompt > 0 && p.late == 0 {
+			share = max(share, promptShare)
+		}
+		now := clock.Since(ctx, began)
+		had, waited = had+time.Duration(float64(now-waited)*share), now
+	}
 	var failures []failure
 	for {
-		now := clock.Since(ctx, began)
 		p.prompt, p.late, p.answers = 0, 0, 0
 		if next := round(); ctx.Err() == nil {
 			failures = next
@@ -123,11 +130,9 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 		if p.err != nil || len(failures) == 0 {
 			return outcome{}
 		}
-		share := p.Share()
-		if p.prompt > 0 && p.late == 0 {
-			share = max(share, promptShare)
+		if !p.last {
+			count()
 		}
-		had, waited = had+time.Duration(float64(now-waited)*share), now
 		pending.Seen(ctx, fmt.Sprintf("%v or more are left; %s", max(0, limit-had).Round(time.Second),
 			strings.TrimPrefix(failures[0].node+": "+failures[0].why, ": ")))
 		var doubt string
@@ -137,13 +142,14 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 		case ctx.Err() != nil:
 			doubt = "the run was interrupted, so it may only be slow"
 		case p.last:
-		case had >= limit:
-			p.last = true
-			continue
-		case waited >= limit && had.Seconds() < LeastShare*waited.Seconds():
+		case had < limit && waited >= limit && had.Seconds() < LeastShare*waited.Seconds():
 			doubt = "the machine is very busy, so it may only be slow"
 		default:
-			wait.For(ctx, max(recoveryPoll, min(waited/4, limit-had))) // each round may start many client programs
+			share := max(float64(had+1)/float64(waited+1), LeastShare)
+			left := time.Duration(float64(limit-had)/share) + time.Millisecond
+			wait.For(ctx, min(max(recoveryPoll, waited/4), left)) // each round may start many client programs
+			count()
+			p.last = had >= limit
 			continue
 		}
 		return outcome{failures, waited.Round(time.Second), doubt}
