@@ -69,6 +69,8 @@ func TestExits(t *testing.T) {
 			history.FaultLife{}, nil, checker.Valid, ""},
 		{"slow disk", history.Exit{Words: panicked}, life(1, 200, history.DiskSlow, "n1"), nil, checker.Unknown,
 			"may be the cause"},
+		{"a segmentation fault on a slow disk", history.Exit{Signal: 11}, life(1, 200, history.DiskSlow, "n1"), nil,
+			checker.Invalid, "n1 exited"},
 		{"long after a slow disk", history.Exit{Words: panicked}, life(1, 2, history.DiskSlow, "n1"), nil,
 			checker.Invalid, panicked},
 		{"right after a command on another node", history.Exit{Words: "bye"}, life(85, 95, history.Commanded, "n2"), nil,

@@ -25,8 +25,8 @@ import (
 //	slow disk      for the aftermath                    never
 //	command        for the aftermath                    until it has served one after the aftermath
 //
-// A failing disk and a disk error never excuse a segmentation fault. A disk error excuses no outage
-// of a majority that does not need its node: see Lingering.
+// A disk that fails or is slow never excuses a segmentation fault. A disk error excuses no outage of
+// a majority that does not need its node: see Lingering.
 
 // aftermath is how long after a fault a node may still exit because of it.
 const aftermath = 10 * time.Second
@@ -65,7 +65,10 @@ func excuseExit(h *history.History, x history.Exit) string {
 			harmed = append(harmed, effects[history.Crashed]...)
 		}
 		if recent && !startedAfter(h, x, f) {
-			harmed = append(harmed, effects.Any(history.DiskSlow, history.ClockWrong)...)
+			harmed = append(harmed, effects[history.ClockWrong]...)
+			if !x.Segfault() {
+				harmed = append(harmed, effects[history.DiskSlow]...)
+			}
 		}
 		if recent && outlived(h, f, x.Node, x.At) && !x.Segfault() {
 			harmed = append(harmed, effects[history.DiskError]...)
@@ -106,9 +109,11 @@ func excuseNoService(h *history.History, x history.Exit) string {
 
 // diskFailed reports whether a fault has made a disk fail. A log may then end with the errors of
 // that fault, which say nothing about the machine.
-func diskFailed(h *history.History) bool {
+func diskFailed(h *history.History) bool { return hadFault(h, history.DiskFailed, history.DiskError) }
+
+func hadFault(h *history.History, effects ...history.Effect) bool {
 	return slices.ContainsFunc(h.Faults, func(f history.FaultLife) bool {
-		return len(f.Resolved().Effects.Any(history.DiskFailed, history.DiskError)) > 0
+		return len(f.Resolved().Effects.Any(effects...)) > 0
 	})
 }
 

@@ -41,8 +41,8 @@ func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
 		when += ", after " + checker.FaultText(restart)
 	}
 	disk := "its disk and its clock worked"
-	if first.Segfault() && diskFailed(h) {
-		disk = "its clock worked, a failing disk does not excuse a wrong memory access"
+	if first.Segfault() && (diskFailed(h) || hadFault(h, history.DiskSlow)) {
+		disk = "its clock worked, a slow or failing disk does not excuse a wrong memory access"
 	}
 	return checker.Check{Name: c.Name(), Verdict: checker.Invalid, Message: "A node crashed.",
 		Anomalies: []checker.Anomaly{{
