@@ -27,6 +27,7 @@ type session struct {
 
 	mu       sync.Mutex
 	closed   bool
+	program  string // the first word of the command, from the first program on
 	running  map[*program]bool
 	watchdog *watchdog.Watchdog // from the first program on
 }
@@ -64,6 +65,10 @@ func (s *session) start(n cluster.Node) (*program, error) {
 	if s.driver.Image != "" {
 		command = s.contained(command)
 	}
+	if s.program == "" {
+		s.program = withoutShim(command[0], s.driver.Dir, environment)
+	}
+	command[0] = s.program
 	p, err := start(command, s.driver.Dir, environment, s.log.of(n.Name))
 	if err != nil {
 		return nil, err
