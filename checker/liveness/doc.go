@@ -13,6 +13,6 @@
 // must have served a write before, and clients must have asked each node of the majority. A stall
 // of the machine makes the run unknown if it may have spoiled the elections.
 //
-// A node may refuse to write from a disk error until its restart. If the others are a majority, they
-// must go on without it. With several such nodes, or with another node away, the run is unknown.
+// A node may refuse to write from a disk error until its restart. If the others are a majority,
+// they must go on without it. With several such nodes, or another node away, the run is unknown.
 package liveness

@@ -25,8 +25,8 @@ import (
 //	slow disk      for the aftermath                    never
 //	command        for the aftermath                    until it has served one after the aftermath
 //
-// A disk that fails or is slow never excuses a segmentation fault. A disk error excuses no outage of
-// a majority that does not need its node: see Lingering.
+// A disk that fails or is slow never excuses a segmentation fault. A disk error excuses no outage
+// of a majority that does not need its node: see Lingering.
 
 // aftermath is how long after a fault a node may still exit because of it.
 const aftermath = 10 * time.Second

@@ -9,8 +9,8 @@ import (
 )
 
 // withoutShim returns the Python interpreter that a shim of pyenv, asdf or mise starts in a folder.
-// It returns any other program as it is. A shim can take ten times as long to start as Python, and a
-// run starts dozens of programs.
+// It returns any other program as it is. A shim can take ten times as long to start as Python, and
+// a run starts dozens of programs.
 func withoutShim(program, dir string, env []string) string {
 	path, err := exec.LookPath(program)
 	if err != nil || filepath.Base(filepath.Dir(path)) != "shims" || !strings.HasPrefix(filepath.Base(path), "python") {
