@@ -7,7 +7,7 @@ OPS = {"read": "get", "write": "put", "cas": "cas", "append": "append", "add": "
 
 
 def connect(address):
-    """After an unknown outcome, the connection's close() is called, and then this again."""
+    """Return a connection. After an unknown outcome, serve() closes it and connects again."""
     db = http.client.HTTPConnection(address)
     db.connect()
     return db
