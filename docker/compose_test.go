@@ -31,6 +31,9 @@ func needCompose(t *testing.T) *Runtime {
 // composing runs the programs of the conformance suite as services of a compose file.
 type composing struct{ *Runtime }
 
+// VolumeOf returns the name of the volume with the data of a node.
+func (composing) VolumeOf(node string) string { return node }
+
 func (r composing) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster, error) {
 	program := spec.Program
 	image, err := r.nodeImage(ctx, program.Binary, spec.Log)

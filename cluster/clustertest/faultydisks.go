@@ -3,7 +3,6 @@ package clustertest
 import (
 	"errors"
 	"fmt"
-	"path"
 	"strings"
 	"testing"
 	"time"
@@ -66,12 +65,16 @@ func losePower(t *testing.T, runtime cluster.Runtime, program cluster.Program) {
 	}
 	if disks, ok := b.Cluster.(cluster.DiskCalls); ok {
 		killInCall(t, b, disks)
-		failCall(t, b, disks)
+		file := "note"
+		if r, ok := runtime.(interface{ VolumeOf(node string) string }); ok { // it is a folder of the disk
+			file = r.VolumeOf("n2") + "/" + file
+		}
+		failCall(t, b, disks, file)
 	}
 }
 
 // failCall checks that a program gets errors from as many calls as a trap says, and then no more.
-func failCall(t *testing.T, b *bench, disks cluster.DiskCalls) {
+func failCall(t *testing.T, b *bench, disks cluster.DiskCalls, file string) {
 	for _, name := range []string{cluster.CallWrite, cluster.CallFsync} {
 		must(t, disks.TrapDiskCall(t.Context(), "n2", cluster.DiskTrap{Call: name, Files: "note", Skip: 1, Fail: 2}))
 		for i, fails := range []bool{false, true, true, false} {
@@ -80,8 +83,7 @@ func failCall(t *testing.T, b *bench, disks cluster.DiskCalls) {
 			}
 		}
 		call, err := disks.HeldDiskCall(t.Context(), "n2")
-		call.File = path.Base(call.File) // in a compose file, each volume is a folder of the disk
-		if want := (cluster.DiskCall{Name: name, File: "note", Failed: 2}); err != nil || call != want {
+		if want := (cluster.DiskCall{Name: name, File: file, Failed: 2}); err != nil || call != want {
 			t.Errorf("the disk reports %#v, want %#v: %v", call, want, err)
 		}
 	}

@@ -39,9 +39,8 @@ variants:
           - {until: recovered, within: 20s}
     expect:
       verdict: invalid
-      # Nodes whose applied entries are overwritten may fail an assertion. The run then ends before
-      # it can prove that the missing writes stay lost.
-      allow: [lost-write, stale-read, dirty-read, reordered, diverged, non-linearizable, crashed-node]
+      anomalies: [lost-write]
+      allow: [stale-read, dirty-read, reordered, diverged, non-linearizable]
   control:
     nemesis:
       - at: 1s
