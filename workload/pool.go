@@ -4,16 +4,22 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
-// startEvery is how often a spare is replaced while clients of its node are late. Their answers
-// mostly come when the fault ends, and until then most new clients would only wait too.
-const startEvery = time.Second
+// How often a spare is replaced while clients of its node are late. Their answers mostly come when
+// the fault ends, and until then most new clients would only wait too.
+const (
+	startEvery   = time.Second
+	rarestStarts = 4 * time.Second
+	startShare   = 20 // starts take one part of the time in so many
+)
 
 // pool has the spares of one node.
 type pool struct {
 	dial func() Client
+	took atomic.Int64 // the nanoseconds that the last spare needed to start
 
 	mu      sync.Mutex
 	wanted  int           // how many to keep ready
@@ -72,11 +78,25 @@ func (p *pool) refill() {
 			if time.Now().Before(p.next) {
 				return
 			}
-			p.next = time.Now().Add(startEvery / time.Duration(p.wanted))
+			p.next = time.Now().Add(p.gap() / time.Duration(p.wanted))
 		}
 		c := p.dial().(Spared)
-		p.ready = append(p.ready, newSpare(c, c.Open))
+		p.ready = append(p.ready, newSpare(c, func(ctx context.Context) {
+			began := time.Now()
+			c.Open(ctx)
+			p.took.Store(int64(time.Since(began)))
+		}))
 	}
+}
+
+// gap returns the time until the next start. Once each new program only pushes a late one out, slow
+// starts come less often. Otherwise they would keep a busy machine busy: they cause time-outs, and
+// each time-out causes a start.
+func (p *pool) gap() time.Duration {
+	if len(p.late) < p.clients {
+		return startEvery
+	}
+	return min(max(startShare*time.Duration(p.took.Load()), startEvery), rarestStarts)
 }
 
 // take returns the next spare. If there is none, it waits as long as a late one may come back for

@@ -125,3 +125,35 @@ func TestPool_LateAnswers(t *testing.T) {
 		})
 	}
 }
+
+// slowStarter is a resumer that needs a while to start.
+type slowStarter struct{ *resumer }
+
+func (s slowStarter) Open(ctx context.Context) {
+	if !s.running {
+		clock.Sleep(ctx, 150*time.Millisecond)
+	}
+	s.resumer.Open(ctx)
+}
+
+// If no late answer ever comes, the pool is soon full of late programs. Starts of 150 ms then come
+// every 3 s, and not every second.
+func TestPool_SlowStarts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := &outages{t: t}
+		p := &pool{dial: func() Client { return slowStarter{&resumer{outages: all}} }, changed: make(chan struct{})}
+		p.count(p.dial().(Spared))
+		p.fill()
+		defer p.close()
+		began, taken := time.Now(), 0
+		for ; time.Since(began) < time.Minute; taken++ {
+			one := p.take(t.Context())
+			<-one.done
+			one.Spared.(slowStarter).owed = time.Now().Add(time.Hour)
+			p.put(one.Spared)
+		}
+		if taken < 20 || taken > 24 {
+			t.Errorf("%d programs were used in a minute", taken)
+		}
+	})
+}
