@@ -29,12 +29,20 @@ variants:
       - at: 1s
         times: 5
         sequence:
-          - partition: [leader, rest]
-            name: p
+          # Without load, the old leader keeps the longer log. Otherwise the others may fail an
+          # assertion before a read shows the loss.
+          - load: 0/s
             meanwhile:
-              - {until: leader changed, within: 10s}
-              - {wait: 1s}
-              - {kill: [leader, one-follower], meanwhile: [{end: p}, {wait: 1s}]}
+              - {wait: 500ms}
+              - partition: [leader, rest]
+                name: old
+                meanwhile:
+                  - ask: {f: append, key: x, at: nodes of old, background: true}
+                  - ask: {f: append, key: x, at: nodes of old, background: true}
+                  - ask: {f: append, key: x, at: nodes of old, background: true}
+                  - {until: leader changed, within: 10s}
+                  - ask: {f: append, key: x, at: leader}
+                  - {kill: [leader, one-follower], meanwhile: [{end: old}, {wait: 1s}]}
           - {wait: 3s}
           - {until: recovered, within: 20s}
     expect:
@@ -46,6 +54,17 @@ variants:
       - at: 1s
         times: 5
         sequence:
-          - {partition: [leader, rest], meanwhile: [{until: leader changed, within: 10s}, {wait: 2s}]}
+          - load: 0/s
+            meanwhile:
+              - {wait: 500ms}
+              - partition: [leader, rest]
+                name: old
+                meanwhile:
+                  - ask: {f: append, key: x, at: nodes of old, background: true}
+                  - ask: {f: append, key: x, at: nodes of old, background: true}
+                  - ask: {f: append, key: x, at: nodes of old, background: true}
+                  - {until: leader changed, within: 10s}
+                  - ask: {f: append, key: x, at: leader}
+                  - {wait: 1s}
           - {wait: 3s}
           - {until: recovered, within: 20s}
