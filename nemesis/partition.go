@@ -87,7 +87,11 @@ func checkDisjoint(at any, groups []Group, nodes, outsiders []string, d *stricty
 			seen[g[i]] = true
 		}
 	}
-	if total, rest := sizes(groups, len(nodes), outsiders); total > len(nodes) || rest && total == len(nodes) {
+	total, rest := sizes(groups, len(nodes), outsiders)
+	if all := slices.Concat(groups...); len(all) > 0 && slices.Contains(nodes, string(all[0])) && seen[Followers] {
+		total-- // that node may be a follower
+	}
+	if total > len(nodes) || rest && total == len(nodes) {
 		d.Errorf("", []any{at}, "the groups need more nodes than the %d of the cluster", len(nodes))
 	}
 }

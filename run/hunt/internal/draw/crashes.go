@@ -22,9 +22,13 @@ func (e *episode) crashes(kind func() string) (all steps) {
 		return nil
 	}
 	e.someWrittenOnce()
-	for range crashRounds {
-		nodes := pick(e.random, nemesis.One, nemesis.All)
-		crash := lasting(e.strike("%s: %s", kind(), nodes), 100*time.Millisecond)
+	for round := range crashRounds {
+		var crash steps
+		if round%2 == 0 {
+			crash = lasting(e.strike("%s: %s", kind(), pick(e.random, nemesis.One, nemesis.All)), 100*time.Millisecond)
+		} else {
+			crash = e.inBurst(e.strike("%s: all", kind()))
+		}
 		seconds := pick(e.random, 0.2, 0.5, 1.5) // of writes until the next crash
 		if !e.writesEverywhere() {               // nothing shows when they begin
 			seconds = 3
@@ -32,4 +36,14 @@ func (e *episode) crashes(kind func() string) (all steps) {
 		all = join(all, crash, e.recovery(seconds/e.beat.Seconds()))
 	}
 	return all
+}
+
+// inBurst lets a crash meet nodes that work as fast as they can. At the usual rate they mostly wait,
+// so a crash seldom falls between two steps of a write.
+func (e *episode) inBurst(crash step) steps {
+	if !e.canRaiseLoad() {
+		return lasting(crash, crashTime)
+	}
+	burst := e.strike("load: %.0f/s", e.lessons.burst(3000))
+	return during(burst, wait(300*time.Millisecond), during(crash, end(burst)))
 }

@@ -20,6 +20,9 @@ func (e *episode) halfway() (all steps) {
 		if call == nil {
 			return e.lacks("it needs disks that can fail")
 		}
+		if first := callsOfRecovery[0]; round < first.hits && e.calls(first.name) { // these do most harm
+			call = first.at(nemesis.Selector(nodes[0]))
+		}
 		call.Hit = 1 + round%3
 		within := e.beats(2*failover) + e.lessons.Startup
 		trigger := steps{{Until: nemesis.UntilMoment(call), For: within, End: behind.Name}}

@@ -21,7 +21,7 @@ func (e *episode) plainFaults() steps {
 	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
 	i := slices.IndexFunc(kinds, func(k nemesis.Kind) bool { return e.owns(k.Name) && e.opens(k.Name) })
 	if i < 0 {
-		return e.lacks("each fault has had its turn")
+		return e.withEachNode()
 	}
 	if !e.lessons.Leader.Known && len(e.base.Nodes()) >= FewestNodes {
 		e.guess()
@@ -65,18 +65,35 @@ func (e *episode) atOneNode(k nemesis.Kind) steps {
 	return e.plain(e.fault(formOf(k), victim))
 }
 
-// atAllNodes strikes all nodes or all links. A crash comes twice: the second one meets the files
-// that a start has just written.
+// atAllNodes strikes all nodes or all links. A crash comes twice: the first one meets busy nodes,
+// and the second the files that a start has just written.
 func (e *episode) atAllNodes(k nemesis.Kind) steps {
 	if crashes(k) {
-		crash := func() steps { return lasting(e.fault(formOf(k), nemesis.All), crashTime) }
-		return join(crash(), e.recovery(unnoticed), crash())
+		crash := func() step { return e.fault(formOf(k), nemesis.All) }
+		return join(e.inBurst(crash()), e.recovery(unnoticed), lasting(crash(), crashTime))
 	}
 	everywhere := k
 	everywhere.Form.Text = strings.NewReplacer("rest", "all", "random(1)", "all").Replace(k.Form.Text)
 	all := e.plain(e.fault(formOf(everywhere), nemesis.All))
 	if _, err := e.accept(all); err != nil { // a partition has sides
 		return e.plain(e.fault(formOf(k), nemesis.One))
+	}
+	return all
+}
+
+// withEachNode cuts the leader off together with each node in turn. If a scenario fixes more than
+// three nodes, some may have another role, such as a learner or a witness. It comes last, when the
+// hunt knows how long a failover takes.
+func (e *episode) withEachNode() (all steps) {
+	const part = "each-node"
+	mayDiffer := len(e.members()) > FewestNodes && !e.Chooses("cluster.nodes")
+	if !mayDiffer || !e.elects || !e.can("partition") || !e.owns(part) || !e.opens(part) {
+		return e.lacks("each fault has had its turn")
+	}
+	const most = 7 // such nodes mostly come last
+	for _, node := range e.members()[max(0, len(e.members())-most):] {
+		cut := e.strike("partition: [[%s, rest], followers]", node) // the node itself may lead
+		all = join(all, lasting(cut, e.beats(failover)), e.recovery(unnoticed))
 	}
 	return all
 }

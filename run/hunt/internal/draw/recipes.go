@@ -88,9 +88,11 @@ func inGo() []*Recipe {
 		{Name: "overlap", Scope: Quick, Weight: 3, write: (*episode).overlap,
 			About: "Episodes of links run beside episodes of nodes. Their faults overlap in ways that no episode has."},
 		{Name: "power-losses", Scope: Quick, Weight: 2, write: (*episode).powerLosses, factor: ifSystemIsSlow,
-			About: "Eight short power losses, of one node or of all. It shows writes that lack an fsync."},
+			About: "Eight short power losses, of one node or of all, and half of them under full load. " +
+				"It shows writes that lack an fsync."},
 		{Name: "kills", Scope: Quick, Weight: 2, write: (*episode).kills, factor: ifSystemIsSlow,
-			About: "Eight short kills, of one node or of all. It shows bugs of the recovery from disk."},
+			About: "Eight short kills, of one node or of all, and half of them under full load. " +
+				"It shows bugs of the recovery from disk."},
 
 		{Name: "large-values", Scope: Theme, Weight: 2, write: (*episode).largeValues,
 			About: "A node misses megabytes, and it or the leader fails while it catches up. " +
