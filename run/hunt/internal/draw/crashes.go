@@ -21,7 +21,7 @@ func (e *episode) crashes(kind func() string) (all steps) {
 	if !e.can(kind()) {
 		return nil
 	}
-	e.someWrittenOnce()
+	e.writeOnce(100)
 	for round := range crashRounds {
 		var crash steps
 		if round%2 == 0 {
@@ -44,6 +44,6 @@ func (e *episode) inBurst(crash step) steps {
 	if !e.canRaiseLoad() {
 		return lasting(crash, crashTime)
 	}
-	burst := e.strike("load: %.0f/s", e.lessons.burst(3000))
+	burst := e.strike("load: 3000/s") // whatever the system takes, since it is so short
 	return during(burst, wait(300*time.Millisecond), during(crash, end(burst)))
 }
