@@ -137,3 +137,21 @@ func TestRun_CrashedAfterRestart(t *testing.T) {
 		})
 	}
 }
+
+// A node that crashes while a step waits for the recovery ends that wait.
+func TestRun_CrashDuringRecovery(t *testing.T) {
+	virtually(t, "crash", func(t *testing.T) {
+		o := inMemory(t)
+		changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+			return neverBack{m, func(c *memory.Cluster, node string) {
+				time.AfterFunc(2*time.Second, func() { c.Exit(node, cluster.Exit{Status: "exit status 7"}) })
+			}}
+		})
+		outcome, h := mustRun(t.Context(), t, cutLeader(t, "workload.duration=5m", "workload.stop=after-faults",
+			"nemesis=[{at: 1s, sequence: [{kill: one-follower, for: 1s}, {until: recovered, within: 2m}]}]"), o)
+		if h.End > 15*time.Second {
+			t.Errorf("the run waited until %v for a node that had exited", h.End)
+		}
+		wantVerdict(t, outcome.Result, checker.Invalid, "has exited")
+	})
+}

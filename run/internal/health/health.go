@@ -10,6 +10,7 @@ import (
 
 	"schism/cluster"
 	"schism/internal/nodeset"
+	"schism/internal/wait"
 	"schism/nemesis"
 	"schism/run/internal/observer"
 	"schism/systems"
@@ -95,17 +96,32 @@ func (m *Monitor) Back(ctx context.Context, node string) error {
 // recovered says which member does not yet follow the leader, or does not serve as it did before
 // the first fault. The error names one that has exited, for which it is no use to wait.
 func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
-	members := m.Observer.Present()
-	gone := func(node string) bool { return m.Crashed(node) && m.Observer.Exited(ctx, node) }
-	if i := slices.IndexFunc(members, gone); i >= 0 {
-		return "", fmt.Errorf("%s has exited", members[i])
+	if err := m.gone(ctx); err != nil {
+		return "", err
 	}
-	late := m.notFollowing(ctx) // ranks second, because a time-out between two polls also sets it
+	// Many nodes crash a moment after their restart, when this wait has begun.
+	up, stop := context.WithCancel(ctx)
+	defer stop()
+	go wait.Once(up, func() bool { return m.gone(up) != nil }, stop)
+	late := m.notFollowing(up) // ranks second, because a time-out between two polls also sets it
+	if err := m.gone(ctx); err != nil {
+		return "", err
+	}
 	missing = cmp.Or(m.notResumed(m.at(reads), m.at(writes)), late)
 	if took := m.sinceFault(); missing == "" && took > 0 && m.Recovered != nil {
 		m.Recovered(took)
 	}
 	return missing, nil
+}
+
+// gone reports a member that has exited by itself, and is still down.
+func (m *Monitor) gone(ctx context.Context) error {
+	for _, node := range m.Observer.Present() {
+		if m.Crashed(node) && m.Observer.Exited(ctx, node) {
+			return fmt.Errorf("%s has exited", node)
+		}
+	}
+	return nil
 }
 
 // Overdue returns for how long after the last fault the clients have waited in vain for a write, or
