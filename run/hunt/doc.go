@@ -42,6 +42,8 @@
 //     before it. Files that are rewritten in place come first, then renames, then the rarest kinds
 //     (moments.go). Disk errors strike the calls that are frequent.
 //
+// A run that ends early skips episodes and moments. They get their turn back.
+//
 // # How a finding is examined
 //
 // A finding is ready after these steps:

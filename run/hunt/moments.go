@@ -42,17 +42,21 @@ func (all moments) each(conditions []string, do func(i int, m *moment)) {
 
 // plan notes the moments of a scenario before it runs, so that other jobs choose other ones.
 func (all moments) plan(s *scenario.Scenario) {
-	var conditions []string
+	all.each(awaitedBy(s), func(_ int, m *moment) { m.Tried++ })
+}
+
+func awaitedBy(s *scenario.Scenario) (conditions []string) {
 	s.Nemesis.Each(func(step *nemesis.Step) {
 		if step.Until.Moment() != nil {
 			conditions = append(conditions, step.Until.String())
 		}
 	})
-	all.each(conditions, func(_ int, m *moment) { m.Tried++ })
+	return conditions
 }
 
-// learn adds what a run has shown.
-func (all *moments) learn(dir history.RunDir) {
+// learn adds what a run of a scenario has shown. If the run ended early, the moments that it did not
+// reach get their turn back, unless it reached none: then the first of them may be to blame.
+func (all *moments) learn(s *scenario.Scenario, dir history.RunDir) {
 	c, err := census.Load(dir)
 	if err != nil {
 		return // the run ended early, and others will show the same
@@ -60,6 +64,9 @@ func (all *moments) learn(dir history.RunDir) {
 	var conditions []string
 	for _, a := range c.Awaited {
 		conditions = append(conditions, a.Until)
+	}
+	if planned := awaitedBy(s); 0 < len(conditions) && len(conditions) < len(planned) {
+		all.each(planned[len(conditions):], func(_ int, m *moment) { m.Tried = max(0, m.Tried-1) })
 	}
 	all.each(conditions, func(i int, m *moment) {
 		if c.Awaited[i].Saw != "" {
@@ -120,7 +127,7 @@ func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	distance := func(m *moment) int { return shard.Distance(int(crc32.ChecksumIEEE([]byte(m.key())) >> 1)) }
 	risks := all.risks()
 	sorted := slices.SortedStableFunc(slices.Values(all), func(a, b *moment) int {
-		order := a.turn() - b.turn()
+		order := a.turn(risks[a]) - b.turn(risks[b])
 		if order == 0 && shard.Of > 1 {
 			order = distance(a) - distance(b)
 		}
@@ -136,6 +143,12 @@ func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	return due
 }
 
+// The risks of moments.
+const (
+	renamed = 1 + iota
+	rewritten
+)
+
 // risks rates the moments at which crashes most often do harm; the others have 0. A file that is
 // rewritten in place is empty for an instant. A rename commits one file before the others.
 func (all moments) risks() map[*moment]int {
@@ -145,9 +158,9 @@ func (all moments) risks() map[*moment]int {
 		written := func(other *moment) bool { return other.Call == cluster.CallWrite+" "+files }
 		switch {
 		case m.After && name == cluster.CallTruncate && slices.ContainsFunc(all, written):
-			risks[m] = 2
+			risks[m] = rewritten
 		case m.After && name == cluster.CallRename:
-			risks[m] = 1
+			risks[m] = renamed
 		}
 	}
 	return risks
@@ -174,8 +187,14 @@ func (all *moments) merge(other moments) {
 
 // turn counts the attempts at a moment, and a miss twice. Two kinds begin one turn late: one that
 // may not come again, and one at which the files are mostly the same as at a neighbouring call.
-func (m *moment) turn() int {
+//
+// A file that is rewritten in place is worth a few misses, each with another cause.
+func (m *moment) turn(risk int) int {
+	const freeMisses = 3
 	turn := m.Tried + m.Missed
+	if risk == rewritten && m.Missed <= freeMisses {
+		turn = m.Tried - m.Missed
+	}
 	if m.Runs == 1 {
 		turn++
 	}

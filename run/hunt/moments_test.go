@@ -21,12 +21,17 @@ import (
 
 func learnFrom(t *testing.T, all *moments, c census.Census) {
 	t.Helper()
+	learnFromRun(t, all, new(scenario.Scenario), c)
+}
+
+func learnFromRun(t *testing.T, all *moments, s *scenario.Scenario, c census.Census) {
+	t.Helper()
 	dir := t.TempDir()
 	text, _ := json.Marshal(c)
 	if err := os.WriteFile(filepath.Join(dir, "census.json"), text, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	all.learn(history.RunDir(dir))
+	all.learn(s, history.RunDir(dir))
 }
 
 func ofMoments(t *testing.T, set string) *draw.Space {
@@ -102,6 +107,50 @@ func TestMoments_RiskyFirst(t *testing.T) {
 	}
 	if got, want := strings.Join(first, ", "), "truncate state true, rename epoch true, unlink old true"; got != want {
 		t.Errorf("the first moments are %s, want %s", got, want)
+	}
+}
+
+// A file that is rewritten in place stays first through a few misses, and any other moment does not.
+func TestMoments_Misses(t *testing.T) {
+	for call, want := range map[string]int{"truncate state": 4, "rename state": 1} {
+		var all moments
+		shown := census.Census{}
+		for _, c := range []string{call, "write state"} {
+			shown.Kinds = append(shown.Kinds, &census.Kind{Call: c, Count: 1, Causes: []census.Cause{{}}})
+		}
+		learnFrom(t, &all, shown)
+		tries := 0
+		for ; tries < 10 && all.due(draw.Shard{})[0].Call == call; tries++ {
+			until := all.due(draw.Shard{})[0].Until()
+			s := &scenario.Scenario{Nemesis: nemesis.Schedule{{Sequence: true, Steps: []nemesis.Step{{Until: until}}}}}
+			all.plan(s)
+			learnFromRun(t, &all, s, census.Census{Awaited: []history.Moment{{Until: until.String()}}})
+		}
+		if tries != want {
+			t.Errorf("%s was first %d times, want %d", call, tries, want)
+		}
+	}
+}
+
+// The moments that a run did not reach get their turn back, unless it reached none.
+func TestMoments_NotReached(t *testing.T) {
+	space := ofMoments(t, "workload.rate=100/s")
+	for reached, want := range []int{3, 1, 2, 3} {
+		var all moments
+		var shown, came census.Census
+		for _, line := range []string{"one", "two", "three"} {
+			shown.Kinds = append(shown.Kinds, &census.Kind{Line: line, Causes: []census.Cause{{}}})
+		}
+		learnFrom(t, &all, shown)
+		s := atMoments(t, space, all, 100)
+		all.plan(s)
+		for _, until := range awaitedBy(s)[:reached] {
+			came.Awaited = append(came.Awaited, history.Moment{Until: until, Saw: "it"})
+		}
+		learnFromRun(t, &all, s, came)
+		if tried := all[0].Tried + all[1].Tried + all[2].Tried; tried != want {
+			t.Errorf("a run reached %d moments, and %d count as tried; want %d", reached, tried, want)
+		}
 	}
 }
 

@@ -49,9 +49,15 @@ type Account struct {
 }
 
 // charge adds a run of the search to the accounts. r is nil if it has no verdict.
+//
+// A run that ends early skips its other episodes. On a slow system their next turn may not come in
+// this hunt, so those that have never run get their first turn back. That needs a fault that struck:
+// a recipe that always fails at once would otherwise stay the first.
 func (h *hunt) charge(one draw.Run, r *checker.Result, past *history.History, took time.Duration) {
 	times := draw.TimeOfRecipes(one.Scenario, past)
 	times[one.Recipe.Name] = took
+	h.choosing.Lock() // a run that is being drawn has a copy of the turns
+	defer h.choosing.Unlock()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for name, spent := range times {
@@ -60,6 +66,11 @@ func (h *hunt) charge(one draw.Run, r *checker.Result, past *history.History, to
 		a.Seconds = math.Round(10*(a.Seconds+spent.Seconds())) / 10
 		if r != nil && r.Verdict == checker.Vacuous {
 			a.Vacuous++
+		}
+	}
+	for _, name := range draw.RecipesOf(one.Nemesis) {
+		if len(past.Struck()) > 0 && h.state.whyUnused(name) != "" {
+			delete(h.state.Learned.Turns, name)
 		}
 	}
 }

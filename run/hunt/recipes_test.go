@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/cluster/process"
+	"schism/history"
 	"schism/run/hunt/internal/draw"
 	"schism/run/internal/memory"
 	"schism/scenario"
@@ -61,6 +62,34 @@ func TestRecipes_Accounts(t *testing.T) {
 			}
 		}
 	})
+}
+
+// An episode that a run has skipped gets its first turn back, unless no fault struck at all.
+func TestRecipes_SkippedKeepTheirTurn(t *testing.T) {
+	const pause = "steps: [{pause: one, for: 1s}]"
+	in := surveyOf(t, draw.Base{Text: []byte(store), Only: []string{"a", "b"}, Without: []string{"kill", "load"},
+		Recipes: map[string]string{"a.yaml": pause, "b.yaml": pause}})
+	for _, struck := range []bool{true, false} {
+		h := &hunt{Space: in, state: &State{Recipes: make(map[string]*Account)}}
+		h.state.Learned.Turns = make(draw.Turns)
+		one, err := in.Draw(draw.Lessons{Turns: h.state.Learned.Turns}, 3, 1)
+		if err != nil {
+			t.Fatal(err)
+		} else if all := draw.RecipesOf(one.Nemesis); all[0] == all[1] {
+			t.Fatalf("the run must have both recipes, and has %v", all)
+		}
+		past := new(history.History)
+		if struck {
+			past.Faults = []history.FaultLife{{Events: []history.Fault{{Step: one.Nemesis.Faults(0)[0].Place()}}}}
+		}
+		h.charge(one, nil, past, time.Second)
+		first := draw.RecipesOf(one.Nemesis)[0]
+		for _, name := range []string{"a", "b"} {
+			if _, used := h.state.Learned.Turns[name]; used != (name == first || !struck) {
+				t.Errorf("a fault of %s struck: %v; %s has used its turn: %v", first, struck, name, used)
+			}
+		}
+	}
 }
 
 func TestRecipes_VacuousAndUnused(t *testing.T) {

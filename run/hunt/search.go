@@ -75,7 +75,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	h.ahead.Add(int64(time.Since(began)))
 	if again != nil {
 		h.charge(one, nil, h.historyOf(n), time.Since(began))
-		return nil, h.countStuckAgain(n, again)
+		return nil, h.countStuckAgain(n, s, again)
 	}
 	if ended(ctx) && !troubled(r) {
 		h.update(func() { h.state.Cut = n })
@@ -97,7 +97,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 			failures = h.failures + 1
 		} else {
 			h.learn(s, r)
-			h.state.Learned.Moments.learn(history.RunDir(h.runDir(n)))
+			h.state.Learned.Moments.learn(s, history.RunDir(h.runDir(n)))
 			h.state.Learned.Pace.learnLatency(past)
 		}
 		h.failures = failures

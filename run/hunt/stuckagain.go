@@ -11,6 +11,7 @@ import (
 	"schism/internal/wait"
 	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/draw"
+	"schism/scenario"
 )
 
 // On a system that often gets stuck, half of all clusters would only wait for the proof of what the
@@ -42,9 +43,9 @@ func (h *hunt) playUnlessStuckAgain(ctx context.Context, n int, one draw.Run, cl
 }
 
 // countStuckAgain records a run that has ended early for a finding, and removes its directory.
-func (h *hunt) countStuckAgain(n int, f *Finding) error {
+func (h *hunt) countStuckAgain(n int, s *scenario.Scenario, f *Finding) error {
 	h.update(func() {
-		h.state.Learned.Moments.learn(history.RunDir(h.runDir(n)))
+		h.state.Learned.Moments.learn(s, history.RunDir(h.runDir(n)))
 		h.state.Verdicts[stuckAgain]++
 		f.Again++
 	})

@@ -12,14 +12,20 @@ import (
 // recipeOf returns the recipe that gave a step its name, or "". See episode.newName.
 func recipeOf(s step) string { return s.Name[:max(0, strings.LastIndexByte(s.Name, '-'))] }
 
-// LastRecipe returns the recipe that wrote the last fault of a schedule, or "" if no name tells.
-func LastRecipe(s nemesis.Schedule) (recipe string) {
+// RecipesOf returns the recipe that wrote each fault of a schedule, or "" if its name does not tell.
+func RecipesOf(s nemesis.Schedule) (recipes []string) {
 	s.Each(func(step *step) {
 		if step.Fault != nil {
-			recipe = recipeOf(*step)
+			recipes = append(recipes, recipeOf(*step))
 		}
 	})
-	return recipe
+	return recipes
+}
+
+// LastRecipe returns the last of RecipesOf, or "".
+func LastRecipe(s nemesis.Schedule) string {
+	recipes := append([]string{""}, RecipesOf(s)...)
+	return recipes[len(recipes)-1]
 }
 
 // TimeOfRecipes returns how long each recipe had in a run: from each of its faults that struck to

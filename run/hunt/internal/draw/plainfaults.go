@@ -91,9 +91,9 @@ func (e *episode) withEachNode() (all steps) {
 		return e.lacks("each fault has had its turn")
 	}
 	const most = 7 // such nodes mostly come last
-	for _, node := range e.members()[max(0, len(e.members())-most):] {
+	for _, node := range slices.Backward(e.members()[max(0, len(e.members())-most):]) {
 		cut := e.strike("partition: [[%s, rest], followers]", node) // the node itself may lead
-		all = join(all, lasting(cut, e.beats(failover)), e.recovery(unnoticed))
+		all = join(all, lasting(cut, e.beats(failover)), e.recovery(1))
 	}
 	return all
 }
