@@ -18,7 +18,7 @@ import (
 const (
 	helpAfter   = time.Second
 	helpFrom    = 30 // keys that are left
-	mostReaders = 8
+	mostClients = 8  // of one node
 )
 
 // readKeys reads each key once, and returns how many it has read. It ends at the first that fails.
@@ -46,9 +46,8 @@ func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err
 	for began := time.Now(); next(l); {
 		for time.Since(began) > helpAfter && len(l.Keys)-int(taken.Load()) >= helpFrom && 1+len(helpers) < l.maxReaders() {
 			helper := l.newKeyReader(l.through)
-			helper.timeout, helpers = l.timeout, append(helpers, helper)
+			helper.timeout, helper.clients, helpers = l.timeout, l.clients, append(helpers, helper)
 			group.Go(func() {
-				defer helper.close()
 				for next(helper) {
 				}
 			})
@@ -65,14 +64,18 @@ func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err
 }
 
 // maxReaders returns how many may read side by side. That is one if later reads depend on theirs.
-func (r *Reader) maxReaders() int {
-	_, resumes := r.Generator.(resumer)
-	_, delivers := r.Generator.(workload.Deliverer)
-	if resumes || delivers || r.Kind.Drains || r.Eventual {
+// A reader uses one node at a time, so it takes one for each client of each node to keep all busy.
+func (l *keyReader) maxReaders() int {
+	_, resumes := l.Generator.(resumer)
+	_, delivers := l.Generator.(workload.Deliverer)
+	if resumes || delivers || l.Kind.Drains || l.Eventual || l.Clients == 0 {
 		return 1
 	}
-	return min(r.Clients, mostReaders)
+	return l.perNode() * len(l.heard)
 }
+
+// perNode returns how many clients each node may have.
+func (r *Reader) perNode() int { return min(max(r.Clients, 1), mostClients) }
 
 // newProcess returns the number of the next read.
 func (r *Reader) newProcess() history.Process {

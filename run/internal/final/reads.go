@@ -29,7 +29,7 @@ func (r *Reader) finalReads(
 	}
 	r.Free = process
 	l := r.newKeyReader(through)
-	defer l.close()
+	defer l.clients.close()
 	pending.Next(ctx, "the final reads")
 	counts.Keys = len(r.Keys)
 	if counts.Read, missing, err = l.readKeys(ctx); err != nil || missing != "" || ctx.Err() != nil {
@@ -67,17 +67,17 @@ func (r *Reader) finalReads(
 // resumer is a Generator whose final reads depend on its state, such as a workload.Consumer.
 type resumer interface{ Rest(key string) workload.Op }
 
-// keyReader reads keys one at a time, with one client for each node.
+// keyReader reads keys one at a time, each through one node after the other.
 type keyReader struct {
 	*Reader
 	timeout  time.Duration // of one read; it grows if no node answers in time
 	through  func(context.Context) ([]string, error)
-	clients  map[string]workload.Client // by node
-	failures map[string]uint            // how many reads in a row have failed at each node
-	seen     map[string]bool            // what was taken out of a queue
-	progress time.Time                  // when something new came last
-	heard    map[string]bool            // the nodes that have answered in time, if only with a refusal
-	late     map[string][]string        // the keys that each slow node has yet to read
+	clients  *connections
+	failures map[string]uint     // how many reads in a row have failed at each node
+	seen     map[string]bool     // what was taken out of a queue
+	progress time.Time           // when something new came last
+	heard    map[string]bool     // the nodes that have answered in time, if only with a refusal
+	late     map[string][]string // the keys that each slow node has yet to read
 	// shown has the last value of each key at each node, if reads may lag.
 	shown map[string]map[string]history.Value
 	// reached has, by log and node, the offset of the last record that the node has shown, or -1.
@@ -86,16 +86,10 @@ type keyReader struct {
 }
 
 func (r *Reader) newKeyReader(through func(context.Context) ([]string, error)) *keyReader {
-	return &keyReader{Reader: r, through: through, clients: make(map[string]workload.Client),
+	return &keyReader{Reader: r, through: through, clients: newConnections(r.Dial, r.perNode()),
 		seen: make(map[string]bool), progress: time.Now(), heard: make(map[string]bool), late: make(map[string][]string),
 		failures: make(map[string]uint), shown: make(map[string]map[string]history.Value), timeout: r.Timeout,
 		reached: make(map[string]map[string]int64)}
-}
-
-func (l *keyReader) close() {
-	for node := range l.clients {
-		l.hangUp(node)
-	}
 }
 
 // read calls readKey, and adds the key to the error and to missing.
@@ -164,7 +158,7 @@ func (l *keyReader) readKey(ctx context.Context, key string) (missing string, er
 			if timedOut { // a long list takes longer than the operations of the workload
 				l.timeout = max(l.timeout, min(2*l.timeout, l.Limit/4))
 			}
-			l.close() // the next attempt has new connections
+			l.clients.close() // the next attempt has new connections
 			pending.Seen(ctx, fmt.Sprintf("key %s: %s", key, refused.ByNode()))
 			wait.For(ctx, finalPoll)
 		}
@@ -220,17 +214,16 @@ func (l *keyReader) rejoin(ctx context.Context) error {
 // A client is replaced after 1, 2, 4, 8 failures and so on. Its connection may be broken, but a
 // node that only follows refuses every key, and a program for each of them would take minutes.
 func (l *keyReader) readAt(ctx context.Context, node, key string) (a workload.Answer, took time.Duration, err error) {
-	if l.clients[node] == nil {
-		l.clients[node] = l.Dial(node)
-	}
-	workload.Prepare(ctx, l.clients[node])
+	client, hangUp := l.clients.take(node), false
+	defer func() { l.clients.giveBack(node, client, hangUp) }()
+	workload.Prepare(ctx, client)
 	op := l.next(node, key)
 	op.Model, op.Size = l.Kind.Model, l.ValueSize
 	if l.final {
 		op.Name = history.Final
 	}
 	began, process := time.Now(), l.newProcess()
-	a, err = workload.Do(l.Recorder, l.clients[node], process, node, op, l.timeout)
+	a, err = workload.Do(l.Recorder, client, process, node, op, l.timeout)
 	took = time.Since(began)
 	if a.Error == history.Mismatch {
 		a.Kind = history.OK // the node has shown that a lock is held
@@ -253,13 +246,6 @@ func (l *keyReader) readAt(ctx context.Context, node, key string) (a workload.An
 		return a, took, err
 	}
 	l.failures[node]++
-	if a.Kind == history.Info || took >= l.timeout || bits.OnesCount(l.failures[node]) == 1 {
-		l.hangUp(node)
-	}
+	hangUp = a.Kind == history.Info || took >= l.timeout || bits.OnesCount(l.failures[node]) == 1
 	return a, took, err
-}
-
-func (l *keyReader) hangUp(node string) {
-	l.clients[node].Close()
-	delete(l.clients, node)
 }

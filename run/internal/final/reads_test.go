@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -297,6 +298,42 @@ func TestFinalReads_SideBySide(t *testing.T) {
 		}
 		if len(read) != 2*keys || 2*len(processes) != len(book.events) || processes[r.Free] {
 			t.Errorf("%d reads succeeded; %d events have %d processes", len(read), len(book.events), len(processes))
+		}
+	})
+}
+
+// counted is a slow client that knows how many of its kind are open.
+type counted struct {
+	sluggish
+	open *atomic.Int32
+}
+
+func (c counted) Close() { c.open.Add(-1) }
+
+// Slow nodes all read at the same time, and none has more clients than in the workload.
+func TestFinalReads_SharedClients(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const keys, each, clients = 200, 200 * time.Millisecond, 2
+		open := map[string]*atomic.Int32{"n1": {}, "n2": {}, "n3": {}}
+		r := readerOf("register", func(node string) workload.Client {
+			if n := open[node].Add(1); n > clients {
+				t.Errorf("%s has %d clients", node, n)
+			}
+			return counted{sluggish(each), open[node]}
+		}, 30*time.Second)
+		for r.Timeout, r.Clients = time.Second, clients; len(r.Keys) < keys; {
+			r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
+		}
+		began := time.Now()
+		counts, missing, err := r.finalReads(t.Context(), 1,
+			func(context.Context) ([]string, error) { return []string{"n1", "n2", "n3"}, nil })
+		if took := time.Since(began); err != nil || missing != "" || counts.Read != keys || took > keys*each*3/5 {
+			t.Errorf("%+v in %v, missing %q, error %v", counts, took, missing, err)
+		}
+		for node, n := range open {
+			if n.Load() != 0 {
+				t.Errorf("%d clients of %s are still open", n.Load(), node)
+			}
 		}
 	})
 }
