@@ -14,11 +14,11 @@ import (
 )
 
 // A read may take a heartbeat or two, and a run may have a thousand keys. So further readers help
-// the first one if that is still far from its end after a second.
+// the first one if, after a second, it would still need long for the keys that are left.
 const (
 	helpAfter   = time.Second
-	helpFrom    = 30 // keys that are left
-	mostClients = 8  // of one node
+	helpFrom    = 3 * time.Second
+	mostClients = 8 // of one node
 )
 
 // readKeys reads each key once, and returns how many it has read. It ends at the first that fails.
@@ -43,8 +43,14 @@ func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err
 	}
 	var helpers []*keyReader
 	var group sync.WaitGroup
-	for began := time.Now(); next(l); {
-		for time.Since(began) > helpAfter && len(l.Keys)-int(taken.Load()) >= helpFrom && 1+len(helpers) < l.maxReaders() {
+	began := time.Now()
+	needsHelp := func() bool {
+		left, each := len(l.Keys)-int(taken.Load()), time.Since(began)/time.Duration(max(1, done.Load()))
+		return time.Since(began) > helpAfter && time.Duration(left)*each >= helpFrom &&
+			1+len(helpers) < min(left, l.maxReaders())
+	}
+	for next(l) {
+		for needsHelp() {
 			helper := l.newKeyReader(l.through)
 			helper.timeout, helper.clients, helpers = l.timeout, l.clients, append(helpers, helper)
 			group.Go(func() {

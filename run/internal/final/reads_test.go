@@ -313,7 +313,7 @@ func (c counted) Close() { c.open.Add(-1) }
 // Slow nodes all read at the same time, and none has more clients than in the workload.
 func TestFinalReads_SharedClients(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const keys, each, clients = 200, 200 * time.Millisecond, 2
+		const keys, each, clients = 25, 500 * time.Millisecond, 2
 		open := map[string]*atomic.Int32{"n1": {}, "n2": {}, "n3": {}}
 		r := readerOf("register", func(node string) workload.Client {
 			if n := open[node].Add(1); n > clients {
@@ -327,7 +327,7 @@ func TestFinalReads_SharedClients(t *testing.T) {
 		began := time.Now()
 		counts, missing, err := r.finalReads(t.Context(), 1,
 			func(context.Context) ([]string, error) { return []string{"n1", "n2", "n3"}, nil })
-		if took := time.Since(began); err != nil || missing != "" || counts.Read != keys || took > keys*each*3/5 {
+		if took := time.Since(began); err != nil || missing != "" || counts.Read != keys || took > keys*each*3/4 {
 			t.Errorf("%+v in %v, missing %q, error %v", counts, took, missing, err)
 		}
 		for node, n := range open {
