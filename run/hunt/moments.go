@@ -54,7 +54,7 @@ func awaitedBy(s *scenario.Scenario) (conditions []string) {
 	return conditions
 }
 
-// learn adds what a run of a scenario has shown. If the run ended early, the moments that it did not
+// learn adds what a run has shown. If the run ended early, the moments that it did not
 // reach get their turn back, unless it reached none: then the first of them may be to blame.
 func (all *moments) learn(s *scenario.Scenario, dir history.RunDir) {
 	c, err := census.Load(dir)

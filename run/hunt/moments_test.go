@@ -110,7 +110,7 @@ func TestMoments_RiskyFirst(t *testing.T) {
 	}
 }
 
-// A file that is rewritten in place stays first through a few misses, and any other moment does not.
+// Only a file that is rewritten in place stays first through a few misses.
 func TestMoments_Misses(t *testing.T) {
 	for call, want := range map[string]int{"truncate state": 4, "rename state": 1} {
 		var all moments

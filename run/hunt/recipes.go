@@ -51,7 +51,7 @@ type Account struct {
 // charge adds a run of the search to the accounts. r is nil if it has no verdict.
 //
 // A run that ends early skips its other episodes. On a slow system their next turn may not come in
-// this hunt, so those that have never run get their first turn back. That needs a fault that struck:
+// this hunt, so those that have never run get their first turn back. A fault must have struck:
 // a recipe that always fails at once would otherwise stay the first.
 func (h *hunt) charge(one draw.Run, r *checker.Result, past *history.History, took time.Duration) {
 	times := draw.TimeOfRecipes(one.Scenario, past)

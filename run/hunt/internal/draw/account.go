@@ -12,7 +12,7 @@ import (
 // recipeOf returns the recipe that gave a step its name, or "". See episode.newName.
 func recipeOf(s step) string { return s.Name[:max(0, strings.LastIndexByte(s.Name, '-'))] }
 
-// RecipesOf returns the recipe that wrote each fault of a schedule, or "" if its name does not tell.
+// RecipesOf returns the recipe that wrote each fault of a schedule, or "" if no name tells.
 func RecipesOf(s nemesis.Schedule) (recipes []string) {
 	s.Each(func(step *step) {
 		if step.Fault != nil {

@@ -38,7 +38,7 @@ func (e *episode) crashes(kind func() string) (all steps) {
 	return all
 }
 
-// inBurst lets a crash meet nodes that work as fast as they can. At the usual rate they mostly wait,
+// inBurst crashes nodes while they work as fast as they can. At the usual rate they mostly wait,
 // so a crash seldom falls between two steps of a write.
 func (e *episode) inBurst(crash step) steps {
 	if !e.canRaiseLoad() {
