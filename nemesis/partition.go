@@ -89,7 +89,7 @@ func checkDisjoint(at any, groups []Group, nodes, outsiders []string, d *stricty
 	}
 	total, rest := sizes(groups, len(nodes), outsiders)
 	if all := slices.Concat(groups...); len(all) > 0 && slices.Contains(nodes, string(all[0])) && seen[Followers] {
-		total-- // that node may be a follower
+		total-- // the first selector names a node, which followers then leaves out
 	}
 	if total > len(nodes) || rest && total == len(nodes) {
 		d.Errorf("", []any{at}, "the groups need more nodes than the %d of the cluster", len(nodes))

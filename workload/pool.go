@@ -13,7 +13,7 @@ import (
 const (
 	startEvery   = time.Second
 	rarestStarts = 4 * time.Second
-	startShare   = 20 // starts take one part of the time in so many
+	startShare   = 20 // the gap between two starts is this many times as long as a start
 )
 
 // pool has the spares of one node.

@@ -54,8 +54,8 @@ func awaitedBy(s *scenario.Scenario) (conditions []string) {
 	return conditions
 }
 
-// learn adds what a run has shown. If the run ended early, the moments that it did not
-// reach get their turn back, unless it reached none: then the first of them may be to blame.
+// learn adds what a run has shown. If the run ended early, the moments that it did not reach get
+// their turn back. They do not if it reached none, because the first one may have ended the run.
 func (all *moments) learn(s *scenario.Scenario, dir history.RunDir) {
 	c, err := census.Load(dir)
 	if err != nil {

@@ -12,7 +12,8 @@ import (
 // recipeOf returns the recipe that gave a step its name, or "". See episode.newName.
 func recipeOf(s step) string { return s.Name[:max(0, strings.LastIndexByte(s.Name, '-'))] }
 
-// RecipesOf returns the recipe that wrote each fault of a schedule, or "" if no name tells.
+// RecipesOf returns the recipe that wrote each fault of a schedule. An entry is "" if the fault's
+// name contains no recipe.
 func RecipesOf(s nemesis.Schedule) (recipes []string) {
 	s.Each(func(step *step) {
 		if step.Fault != nil {
