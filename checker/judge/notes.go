@@ -41,7 +41,8 @@ func notUnderstood(h *history.History) string {
 	for i := range h.Operations {
 		o := &h.Operations[i]
 		sent[o.F]++
-		if answer, is := strings.CutPrefix(o.Error, history.Unexpected); is {
+		answer, is := strings.CutPrefix(o.Error, history.Unexpected)
+		if is && !slices.ContainsFunc(h.Faults, metBadDisk(o)) {
 			unexpected[o.F]++
 			answers.Add(o.Node, o.Key, answer)
 		}
@@ -57,6 +58,15 @@ func notUnderstood(h *history.History) string {
 	}
 	return fmt.Sprintf("Answers not understood: %s (%s). These operations test little. Describe the answers under "+
 		"client, with fail, follow or ok.", checker.ShowList(parts), answers.ByNode())
+}
+
+// metBadDisk returns the test for a failing disk during an operation. Its error leaves the outcome
+// unknown, so a user who described that answer as a refusal would get false alarms.
+func metBadDisk(o *history.Operation) func(history.FaultLife) bool {
+	return func(f history.FaultLife) bool {
+		return f.ActiveBetween(o.CallTime, o.ReturnTime) &&
+			len(f.Resolved().Effects.Any(history.DiskFailed, history.DiskError)) > 0
+	}
 }
 
 // expectedExits describes the exits that do not change the verdict, or returns "".
