@@ -10,6 +10,7 @@
 //     includes. Incidental faults do not count beside others. nemesis.Traits has all three.
 //   - Anomalies that differ only by the workload count as one, such as dirty-read and G1a.
 //   - A finding that needs a feature of the workload, such as retry, is matched by that alone.
+//     The size of values is no such feature.
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
 //   - If a system does not come back, its nodes mostly repeat an error. Two runs in which they
@@ -115,8 +116,11 @@ func (f Finding) sameError(anomaly string, lastWords []string) bool {
 
 // ofFeature reports whether the finding needs clients that do something special, and a run has such
 // clients. Then faults and options of the cluster do not matter: any of them makes a client retry.
+// Large values are not special in this way: each fault of a disk has its own bugs with them.
 func (f Finding) ofFeature(has []string) bool {
-	features := slices.DeleteFunc(slices.Clone(f.Needs), func(need string) bool { return !IsFeature(need) })
+	features := slices.DeleteFunc(slices.Clone(f.Needs), func(need string) bool {
+		return !IsFeature(need) || need == "workload.largest-value" || need == "workload.value-size"
+	})
 	return len(features) > 0 && Subset(features, has)
 }
 

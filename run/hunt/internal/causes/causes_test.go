@@ -21,6 +21,7 @@ func TestExplains(t *testing.T) {
 		{"duplicate-apply", "partition workload.retry", "duplicate-apply", "kill workload.retry", true},
 		{"duplicate-apply", "partition workload.retry", "duplicate-apply", "partition", false},
 		{"duplicate-apply", "cluster.options.reads workload.retry", "duplicate-apply", "workload.retry", true},
+		{"lost-write", "power-loss workload.largest-value", "lost-write", "broken-disk workload.largest-value", false},
 		{"stale-read", "partition cluster.options.reads", "stale-read", "kill cluster.options.reads", false},
 	} {
 		own := []string{c.known}
