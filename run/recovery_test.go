@@ -89,6 +89,11 @@ func TestRun_Recovery(t *testing.T) {
 		"the clients write only at the old leader": {want: checker.Unknown, why: "another node may serve them now",
 			set: []string{plain, asked, defects("leader-only"), "workload.writes-at=n1"}},
 
+		"one key is unreadable": {set: []string{plain, asked, defects("rotten-key"), "workload.keys=3"},
+			want: checker.Invalid, why: "after the last fault: no node can read the key x (n1, n2, n3: 3× wrong checksum)"},
+		"an unreadable list may be too long": {want: checker.Unknown, why: "the final read of x did not end",
+			set: []string{plain, asked, defects("rotten-key"), "workload.keys=3", "workload.name=append"}},
+
 		"a dead replica forwards": {set: []string{plain, asked, failover, defects("deposed-dead")}, want: checker.Invalid,
 			why: "with n3 paused, a write needs n1, and none succeeds (n1, n2: 2× no leader), although one succeeded without"},
 		"one of five forwards": {set: []string{plain, asked, failover, defects("deposed-dead"), "cluster.nodes=5"},
@@ -115,7 +120,7 @@ func TestRun_Recovery(t *testing.T) {
 	} {
 		virtually(t, name, func(t *testing.T) {
 			always := []string{"a long back-off", "writes are refused", "a dead replica forwards",
-				"writes always need one node"}
+				"writes always need one node", "one key is unreadable", "an unreadable list may be too long"}
 			if c.end == 0 && !slices.Contains(always, name) {
 				testenv.Need(t, "slow", nil) // minutes of virtual time cost half a second each
 			}

@@ -34,7 +34,7 @@ func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err
 		}
 		pending.Seen(ctx, fmt.Sprintf("%d of %d keys are read", done.Load(), len(l.Keys)))
 		if why, failure := by.read(ctx, l.Keys[i]); why != "" || failure != nil {
-			failed.Do(func() { missing, err = why, failure })
+			failed.Do(func() { missing, err, l.Unread = why, failure, l.Keys[i] })
 			stop()
 		} else if ctx.Err() == nil {
 			done.Add(1)

@@ -25,6 +25,9 @@
 //   - It names no leader or another leader than the majority.
 //   - No write succeeds that needs it.
 //
+// The cluster is not back if no node serves writes, or none serves reads, or none can read a
+// register or counter that has had an acknowledged write.
+//
 // That is a no-recovery only if all of these hold. Otherwise the run is unknown:
 //
 //   - The system had the time that docs/verdicts.md states. By default, ready: within is one

@@ -44,6 +44,7 @@ type prober struct {
 	// case a key is the cause: a list may be too long, or a client may know only some keys. None of
 	// its operations go into the history.
 	last   bool
+	only   string // the key of all reads; "": any
 	random *rand.Rand
 	err    error // from writing the history
 
@@ -96,7 +97,27 @@ func (p *prober) ofCluster(ctx context.Context) failure {
 			of.last[nodes[0]].Seconds())
 		return f
 	}
-	return failure{}
+	return p.ofUnread(ctx)
+}
+
+// ofUnread asks whether some node now serves the key that none served in the last reads. A store
+// with a corrupt record or a dead shard serves all other keys.
+//
+// The key must certainly have a small value. Otherwise the client may not understand that it has
+// none, or may not take an answer of that size.
+func (p *prober) ofUnread(ctx context.Context) failure {
+	const largestSmall = 60 << 10
+	small := p.Kind.Model == history.ModelCASRegister || p.Kind.Model == history.ModelCounter
+	if !small || p.ValueSize > largestSmall || !p.stored[p.Unread] || len(p.of(reads).last) == 0 {
+		return failure{}
+	}
+	p.only = p.Unread
+	defer func() { p.only = "" }()
+	f := p.askInTurn(ctx, p.Observer.Layout.Serving(p.Observer.Present()), reads)
+	if f.why != "" {
+		f.why = fmt.Sprintf("no node can read the key %s (%s), although a write to it was acknowledged", p.Unread, f.why)
+	}
+	return f
 }
 
 // askInTurn asks nodes for an operation until one serves it. Otherwise the failure has their
@@ -226,7 +247,7 @@ func (p *prober) operation(k kind) (op workload.Op, from workload.Generator, ok 
 		if p.Kind.Look == nil || len(keys) == 0 {
 			return op, from, false
 		}
-		return p.Kind.Look(keys[0]), from, true
+		return p.Kind.Look(cmp.Or(p.only, keys[0])), from, true
 	}
 	op, ok = DrawWrite(from, p.random)
 	return op, from, ok

@@ -52,6 +52,7 @@ type Reads struct {
 	Began  time.Time       // on the clock of the run
 	Free   history.Process // the first number that no read has used
 	Served map[string]bool // the nodes that have answered a read
+	Unread string          // the key at which the reads gave up, because no node served it
 	// Agreed is true if the system itself has confirmed that all nodes hold the same writes.
 	Agreed bool
 	// Troubled is true if the cluster did not recover in time for the last reads. Of the nodes, Behind

@@ -43,6 +43,7 @@ type Service struct {
 	longest time.Duration         // how long the longest fault lasted
 	harmed  bool                  // a fault may have left damage behind
 	away    map[string]bool       // the nodes that a fault has stopped or cut off since they joined
+	stored  map[string]bool       // the keys with an acknowledged write
 	// writers has the fastest write of each node that was sent after the last event of a fault.
 	writers map[string]time.Duration
 }
@@ -70,6 +71,7 @@ func (s *Service) Note(e history.Event) {
 	defer s.mu.Unlock()
 	if s.calls == nil {
 		s.calls, s.writers = make(map[history.Process]history.Event), make(map[string]time.Duration)
+		s.stored = make(map[string]bool)
 	}
 	s.latest = e.At()
 	if e.Kind == history.Invoke {
@@ -98,6 +100,9 @@ func (s *Service) Note(e history.Event) {
 		return
 	}
 	of.last[e.Node] = e.At()
+	if k == writes {
+		s.stored[call.Key] = true
+	}
 	if n := len(of.early); !s.faulted && n < mostEarly && (n == 0 || of.early[n-1] != e.Node) {
 		of.early = append(of.early, e.Node)
 	}

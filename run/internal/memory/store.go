@@ -23,6 +23,7 @@ const (
 	deposedDead   = "deposed-dead"   // it holds nothing more and never votes, but forwards requests
 	loadDelays    = "load-delays"    // each request of a client puts an election off
 	wedged        = "wedged"         // all leaders but the first refuse writes
+	rottenKey     = "rotten-key"     // after a failover, no node can read the key x
 	writesHang    = "writes-hang"    // with wedged: they never answer them
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
 	threeReplicas = "three-replicas" // no defect: a write also needs two of n1, n2 and n3
@@ -41,7 +42,8 @@ const (
 )
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
-	deposedLoads, wedged, writesHang, leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart,
+	deposedLoads, wedged, writesHang, rottenKey,
+	leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies}
 
 const (
