@@ -44,7 +44,10 @@ type DiskTrap struct {
 	// Skip is the number of such calls that pass first.
 	Skip int `json:"skip,omitempty"`
 	// Fail, if it is not 0, makes this number of such calls fail with EIO. The trap then holds none.
+	// That includes the calls which the trap before it still holds.
 	Fail int `json:"fail,omitempty"`
+	// Partial lets writes fail only from the next page of their file on. What comes before is written.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // LongestHold limits how long a disk holds a call.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/containerd/errdefs"
@@ -111,6 +112,15 @@ func (c *Cluster) StartNode(ctx context.Context, name string) error {
 // KillNode implements cluster.Cluster. It does nothing if the node is not running.
 func (c *Cluster) KillNode(ctx context.Context, name string) error {
 	return c.at(name, func(n *node) error { return n.kill(ctx) })
+}
+
+// StopNode implements cluster.Stopper.
+func (c *Cluster) StopNode(ctx context.Context, name string, grace time.Duration) (exit *cluster.Exit, err error) {
+	err = c.at(name, func(n *node) error {
+		exit, err = n.stop(ctx, grace)
+		return err
+	})
+	return exit, err
 }
 
 // State implements cluster.Cluster. The engine knows whether the container is running. The agent

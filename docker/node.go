@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -208,6 +209,31 @@ func (n *node) kill(ctx context.Context) error {
 	case <-ctx.Done():
 		return fmt.Errorf("it did not exit after SIGKILL: %w", ctx.Err())
 	}
+}
+
+// stop asks the node to exit, and kills it after grace. A kill may come in between.
+func (n *node) stop(ctx context.Context, grace time.Duration) (*cluster.Exit, error) {
+	n.mu.Lock()
+	l, engine := n.current, n.cluster.runtime.engine
+	n.mu.Unlock()
+	if l.over() {
+		return nil, errors.New("cannot shut it down: it is not running")
+	}
+	seen, err := engine.ContainerInspect(ctx, n.id())
+	if err == nil {
+		l.ordered.Store(true)
+		err = engine.ContainerKill(ctx, seen.ID, cmp.Or(seen.Config.StopSignal, "SIGTERM"))
+	}
+	if err != nil && !errdefs.IsConflict(err) { // it may have just exited
+		return nil, errors.Join(fmt.Errorf("cannot shut it down: %w", err), n.kill(ctx))
+	}
+	select {
+	case <-l.done:
+		return &l.exit, nil
+	case <-time.After(grace):
+	case <-ctx.Done():
+	}
+	return nil, n.kill(ctx)
 }
 
 // killContainer succeeds if the container is not running: it may have exited just before. Docker

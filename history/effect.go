@@ -8,6 +8,7 @@ type Effect string
 // The effects of faults. Links that a fault cuts are in Fault.Cut and Fault.Groups.
 const (
 	Down       Effect = "down"        // it was killed, and did not run while the fault lasted
+	ShutDown   Effect = "shut-down"   // it was Down, but was first asked to exit
 	Restarted  Effect = "restarted"   // it was killed and started again while the fault lasted
 	Crashed    Effect = "crashed"     // it was made to exit at some time while the fault lasted
 	Paused     Effect = "paused"      // it was frozen while the fault lasted

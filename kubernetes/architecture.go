@@ -3,6 +3,7 @@ package kubernetes
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -17,6 +18,9 @@ const withWallClocks = "amd64"
 
 // Lacks implements cluster.Runtime.
 func (r *Runtime) Lacks(fault string) error {
+	if fault == "shutdown" {
+		return errors.New("schism cannot shut nodes down on Kubernetes; use kill, or another runtime")
+	}
 	for _, architecture := range strings.Fields(cmp.Or(r.Architectures, runtime.GOARCH)) {
 		if fault == "wall-clock" && architecture != withWallClocks {
 			return fmt.Errorf("nodes run on %s, and wall clocks can only be changed on %s", architecture, withWallClocks)

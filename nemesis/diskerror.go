@@ -25,6 +25,11 @@ type DiskError struct {
 	Files string `yaml:"files,omitempty"` // as in Moment
 	Hit   int    `yaml:"hit,omitempty"`   // as in Moment
 	Times int    `yaml:"times,omitempty"` // how many such calls of each node fail; 0: one
+	// Partial lets a write succeed up to the end of a page, as when a disk runs out of space.
+	Partial bool `yaml:"partial,omitempty"`
+	// Held makes the call fail for which the step before has waited. Call, Files and Hit then count
+	// only if there is no such call.
+	Held bool `yaml:"held,omitempty"`
 }
 
 func (f *DiskError) Kind() string              { return "disk-error" }
@@ -48,6 +53,9 @@ func (f *DiskError) Check(nodes []string, d *strictyaml.Document) {
 			d.Errorf(example, []any{n}, "hit and times must be 1 or more, found %d", *n)
 		}
 	}
+	if f.Partial && (f.Held || cmp.Or(f.Call, cluster.CallWrite) != cluster.CallWrite) {
+		d.Errorf("remove call and held", []any{&f.Partial}, "only a write that is not held can be partial")
+	}
 	checkCall(cmp.Or(f.Call, cluster.CallWrite), []any{&f.Call}, &f.Files, d)
 	f.At.check(nodes, d)
 }
@@ -56,8 +64,12 @@ func (f *DiskError) Check(nodes []string, d *strictyaml.Document) {
 func (f *DiskError) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, f.At)
 	what := cluster.DiskTrap{Call: cmp.Or(f.Call, cluster.CallWrite), Files: f.Files, Skip: max(0, f.Hit-1),
-		Fail: max(1, f.Times)}
-	return &diskErrors{victims: chosen, what: what, failed: make(map[string]cluster.DiskCall)}, err
+		Fail: max(1, f.Times), Partial: f.Partial}
+	s := &diskErrors{victims: chosen, what: what, failed: make(map[string]cluster.DiskCall)}
+	if w := pick.moment; f.Held && w.came() && w.moment.call() != "" && slices.Contains(s.nodes, w.node) {
+		s.what.Call, s.what.Files, s.what.Skip, s.holding = w.moment.call(), w.moment.Files, 0, w.takeTrap()
+	}
+	return s, err
 }
 
 // callBound is how long a disk error waits at its end for the first call that fails.
@@ -66,9 +78,10 @@ const callBound = 5 * time.Second
 // diskErrors is the strike of DiskError.
 type diskErrors struct {
 	victims
-	what   cluster.DiskTrap
-	held   []string // the nodes that it holds down
-	exited []string // those that it found stopped at its end
+	what    cluster.DiskTrap
+	holding *trap    // of the step before, which holds the first call that is to fail; may be nil
+	held    []string // the nodes that it holds down
+	exited  []string // those that it found stopped at its end
 
 	mu     sync.Mutex
 	traps  []*trap
@@ -78,6 +91,9 @@ type diskErrors struct {
 func (s *diskErrors) Describe() history.Fault {
 	about := s.struckBy(history.DiskError)
 	about.What += ", for " + count(s.what.Fail, s.what.Call)
+	if s.what.Partial {
+		about.What += ", from the next page on"
+	}
 	return about
 }
 
@@ -92,8 +108,17 @@ func (s *diskErrors) Apply(ctx context.Context, e *Env) error {
 	e.down.add(s.held, +1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.holding != nil {
+		s.traps = append(s.traps, s.holding)
+	}
 	for _, node := range s.nodes {
 		e.erring.LoadOrStore(node, s)
+		if t := s.holding; t != nil && t.node == node {
+			if err := t.disks.TrapDiskCall(ctx, node, s.what); err != nil {
+				return err
+			}
+			continue
+		}
 		t, err := e.setTrap(ctx, node, s.what)
 		if err != nil {
 			return err

@@ -17,12 +17,13 @@ type erringWorld struct {
 	cluster.DiskCalls
 	calls time.Duration
 	traps map[string]cluster.DiskTrap
+	all   []cluster.DiskTrap // that were ever set
 }
 
 func (w *erringWorld) TrapDiskCall(_ context.Context, node string, t cluster.DiskTrap) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.traps[node] = t
+	w.traps[node], w.all = t, append(w.all, t)
 	return nil
 }
 
@@ -74,10 +75,55 @@ func TestDiskError(t *testing.T) {
 	}
 }
 
+// The error must replace the trap that holds the call. Closing that first would let the call pass.
+func TestDiskError_Held(t *testing.T) {
+	waits := cluster.DiskTrap{Call: "rename", Files: "l*"}
+	for calls, want := range map[time.Duration][]cluster.DiskTrap{
+		time.Second:     {waits, {Call: "rename", Files: "l*", Fail: 1}, {}},
+		4 * time.Second: {waits, {}, {Call: "write", Fail: 1}, {}}, // the moment does not come
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := &erringWorld{world: newWorld(), calls: calls, traps: map[string]cluster.DiskTrap{}}
+			playIn(t.Context(), t, &Env{Cluster: w}, fixedLeader("n2"), "nemesis: [{at: 0s, sequence: ["+
+				"{until: {before: rename, files: l*, at: n1, optional: true}, within: 2s}, {disk-error: {at: n1, held: true}}]}]")
+			if !slices.Equal(w.all, want) {
+				t.Errorf("the traps were %+v, want %+v", w.all, want)
+			}
+		})
+	}
+}
+
+// remoteDisks needs time to set a trap, as an agent does.
+type remoteDisks struct{ *erringWorld }
+
+func (w remoteDisks) TrapDiskCall(ctx context.Context, node string, t cluster.DiskTrap) error {
+	time.Sleep(time.Millisecond)
+	return w.erringWorld.TrapDiskCall(ctx, node, t)
+}
+
+func TestMaintain_WaitBeginsFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &erringWorld{world: newWorld(), calls: time.Second, traps: map[string]cluster.DiskTrap{}}
+		var trapped []string
+		task := Task{Do: func(context.Context, cluster.Node) (string, error) {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			trapped = append(trapped, w.traps["n1"].Call)
+			return "", nil
+		}}
+		env := &Env{Cluster: remoteDisks{w}, Offers: Offers{Tasks: map[string]Task{"compact": task}}}
+		playIn(t.Context(), t, env, fixedLeader("n2"),
+			"nemesis: [{at: 0s, maintain: {at: n1}, meanwhile: [{until: {after: rename, at: n1}, within: 2s}]}]")
+		if !slices.Equal(trapped, []string{"rename"}) {
+			t.Errorf("the task met the traps %q", trapped)
+		}
+	})
+}
+
 func TestDiskError_Mistakes(t *testing.T) {
 	for fields, want := range map[string]string{
 		"call: fsync": "needs at", "at: n1, call: read": "unknown call", "at: n1, times: 0": "must be 1 or more",
-		"at: n1, files: /log": "not a pattern",
+		"at: n1, files: /log": "not a pattern", "at: n1, call: fsync, partial: true": "can be partial",
 	} {
 		_, err := parse(t, "nemesis: [{at: 1s, disk-error: {"+fields+"}}]")
 		if err == nil || !strings.Contains(err.Error(), want) {

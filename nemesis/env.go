@@ -80,6 +80,8 @@ type Env struct {
 	Ready func(ctx context.Context, node string) error
 	// Runs returns what a node runs after an upgrade. Its log begins at an offset. It may be nil.
 	Runs func(ctx context.Context, node, upgrade string, offset int64) history.Tested
+	// Report receives the crash of a node during its shutdown. It may be nil.
+	Report func(cluster.Incident)
 
 	ledgers
 	rostering sync.Once  // makes the Roster, if there is none

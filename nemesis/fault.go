@@ -181,6 +181,8 @@ func Kinds() []Kind {
 			decodeNodes[RollingRestart]("rolling-restart"), Form{Maintains, 1, "$nodes"}, Traits{Like: "kill"}},
 		{"run", "run a command on a node; it must succeed: {command: pg_ctl promote -D /data, at: n2, within: 10s}",
 			decodeFields[Run], Form{}, Traits{}},
+		{"shutdown", "stop nodes gracefully with SIGTERM, and restart them with their data when the fault ends",
+			decodeNodes[Shutdown]("shutdown"), Form{}, Traits{Includes: "kill", Graceful: true}},
 		{"slow-disk", "make each fsync take longer: {at: leader, by: 500ms}",
 			decodeFields[SlowDisk], Form{StrainsNodes, 2, "{at: $nodes, by: $time}"}, Traits{Incidental: true}},
 		{"torn-power-loss", "a power loss that keeps a random part of the writes without fsync, as real disks can",

@@ -27,6 +27,8 @@ type Traits struct {
 	Isolation string
 	// MayExit is true if a correct node may exit during the fault. That hides crashes.
 	MayExit bool
+	// Graceful is true if nodes still log and write while the fault begins.
+	Graceful bool
 	// Lingers is true if a node may exit long after the fault, so no later run may use its cluster.
 	// Faults of disks and changes of members linger anyway.
 	Lingers bool

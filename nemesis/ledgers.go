@@ -30,6 +30,7 @@ type ledgers struct {
 	// These explain a node's state to other faults and to the run. They send no orders.
 	badDisks ledger[string] // nodes that may exit, because their disks are full or broken
 	erring   sync.Map       // by node, the *diskErrors that lets it exit once a call has failed
+	shutDown ledger[string] // nodes that have exited on request, and whose machines can still lose power
 	changing ledger[string] // nodes that a step is adding, removing or upgrading
 	busy     activity       // counts a fault from its start until it is undone
 

@@ -44,6 +44,7 @@ type Nemesis struct {
 	late    atomic.Int64 // faults that did not strike because the run ended first
 	tokens  tokens
 	played  sync.Map // the places of the faults that are over
+	blocked sync.Map // the entries that wait for a write or a leader, each with its round
 }
 
 // Run carries out the schedule. When ctx ends, Run undoes the active faults, with a time limit of
@@ -70,11 +71,14 @@ func (n *Nemesis) Run(ctx context.Context) error {
 func (n *Nemesis) Late() int64 { return n.late.Load() }
 
 // StartsNodes is like that of the schedule, but leaves out the faults that are over. A step after a
-// condition mostly comes long before the time of the plan.
+// condition mostly comes long before the time of the plan. It also leaves out the faults that
+// come only after the system has written or elected a leader, which it cannot without its nodes.
 func (n *Nemesis) StartsNodes(after time.Duration) bool {
 	return slices.ContainsFunc(n.Schedule.Plan(n.Seed, n.Length), func(p Planned) bool {
 		_, over := n.played.Load(p.Place())
-		return !over && p.At >= after && p.startsNodes()
+		round, blocked := n.blocked.Load(p.Entry)
+		blocked = blocked && (round == p.Round || n.Schedule[p.Entry].Every == 0)
+		return !over && !blocked && p.At >= after && p.startsNodes()
 	})
 }
 
@@ -119,8 +123,9 @@ type life struct {
 	moment  *watch         // the wait for the moment at which it strikes; nil if there is none
 	ending  errgroup.Group // a step inside that ends it while it waits for a moment
 	proving errgroup.Group // the first proof, if the steps inside do not wait for it
-	// working is the work of a strike that is a worker.
-	working sync.WaitGroup
+	// beginWork starts the work of a strike that is a worker, once. working waits for it.
+	beginWork func()
+	working   sync.WaitGroup
 	// meanwhile carries out the steps during which the fault lasts; nil: there are none.
 	meanwhile func(context.Context) error
 }
@@ -154,8 +159,11 @@ func (l *life) run(ctx context.Context) error {
 // time, which would else grow by more than half.
 func (l *life) stay(ctx context.Context) error {
 	if w, ok := l.strike.(worker); ok {
-		l.working.Go(func() { w.work(ctx, l.n.Env) })
+		l.beginWork = sync.OnceFunc(func() { l.working.Go(func() { w.work(ctx, l.n.Env) }) })
 		defer l.working.Wait()
+		if l.meanwhile == nil || l.step.Meanwhile[0].Until.moment == nil { // else the wait must begin first
+			l.beginWork()
+		}
 	}
 	_, goes := l.strike.(Course)
 	_, later := l.strike.(Latent)
@@ -231,6 +239,7 @@ func (l *life) aim(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, aimBound)
 	defer cancel()
 	pick := l.n.picker(&l.step, l.random)
+	pick.moment = l.moment
 	strike, err := l.step.Fault.Aim(ctx, pick)
 	if err != nil {
 		if ctx.Err() != nil {
@@ -290,8 +299,9 @@ func (l *life) apply(ctx context.Context) (struck bool, err error) {
 
 func (l *life) prove(ctx context.Context, prefix string) error {
 	_, works := l.strike.(worker)
-	l.working.Wait()
 	if works {
+		l.beginWork() // the wait for a moment may have failed before it began
+		l.working.Wait()
 		prefix = ""
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), applyBound)

@@ -49,11 +49,11 @@ type cutPower struct {
 
 func (c *cutPower) Describe() history.Fault { return c.struckBy(history.Down, history.PowerLost) }
 
-// Before lets a node be down while its disk fails. It may have exited for that reason, and its
-// machine still has unsynced data to lose.
+// Before lets a node be down after a shutdown, or because its disk fails. Its machine still
+// has unsynced data to lose.
 func (c *cutPower) Before(ctx context.Context, e *Env) error {
 	others := c.killNodes
-	others.nodes = slices.DeleteFunc(slices.Clone(c.nodes), e.BadDisk)
+	others.nodes = slices.DeleteFunc(e.shutDown.free(c.nodes), e.BadDisk)
 	return others.Before(ctx, e)
 }
 

@@ -24,6 +24,8 @@ type round struct {
 	unmet error // a step that did not go as planned; the steps after it would not test what was intended
 
 	moment *watch // the wait of the previous step for a moment; nil if it had none
+	// watching is called when such a wait has begun. It may be nil.
+	watching func()
 
 	around     map[string]*life // the faults with steps inside, by their names
 	mark       int              // end of the board when the round began
@@ -127,7 +129,7 @@ func (r *round) fault(ctx context.Context, step Step, number int, moment *watch)
 	if !played {
 		l.meanwhile = func(ctx context.Context) error {
 			played, r.around[step.Name] = true, l
-			r.known = l.known
+			r.known, r.watching = l.known, l.beginWork
 			err := r.list(context.WithValue(ctx, insideKey{}, true), step.Meanwhile, number+1)
 			err = errors.Join(err, l.ending.Wait())
 			l.known = r.known
@@ -184,6 +186,10 @@ func (r *round) await(
 ) (knownLeaders, error) {
 	ctx, done := pending.For(ctx, fmt.Sprintf("`until: %s`, %v at most", c, within.Round(time.Second)))
 	defer done()
+	if c.ofLeaders() || c == UntilWritten || c == UntilRecovered {
+		r.n.blocked.Store(r.place.Entry, r.place.Round)
+		defer r.n.blocked.Delete(r.place.Entry)
+	}
 	if !c.ofLeaders() {
 		err := r.n.awaitCondition(ctx, c, within, r.mark)
 		if err == nil {

@@ -74,7 +74,7 @@ func (s Schedule) StartsNodes(seed uint64, length, after time.Duration) bool {
 
 func (p Planned) startsNodes() bool {
 	switch p.What.Fault.(type) {
-	case *Kill, *Restart, *RollingRestart, *CorruptTail, *PowerLoss, *tornPowerLoss, *FullDisk, *BrokenDisk:
+	case *Kill, *Shutdown, *Restart, *RollingRestart, *CorruptTail, *PowerLoss, *tornPowerLoss, *FullDisk, *BrokenDisk:
 		return !p.What.Names(Leader, FormerLeader, Followers, OneFollower, RegionLeader)
 	}
 	return false

@@ -206,6 +206,7 @@ type Picker struct {
 	former    string
 	region    string
 	steps     *chosenNodes // of the schedule
+	moment    *watch       // for which the step before has waited; may be nil
 	again     []string     // the nodes of the step that the current selector names
 	taken     map[string]bool
 	targets   map[string][]string

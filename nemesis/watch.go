@@ -36,6 +36,9 @@ func (r *round) awaitMoment(ctx context.Context, step Step, random *rand.Rand) e
 	if err := w.begin(ctx, &step); err != nil {
 		return err
 	}
+	if r.watching != nil {
+		r.watching()
+	}
 	if l := r.around[step.End]; step.End != "" {
 		if err := l.ending.Wait(); err != nil {
 			return err
@@ -130,6 +133,12 @@ func (w *watch) end(ctx context.Context) {
 	if err := w.closeExcept(ctx, ""); err != nil {
 		w.n.announce("▌ a disk may still hold a call: %v", err)
 	}
+}
+
+// takeTrap hands over the trap that holds the call. The caller must close it.
+func (w *watch) takeTrap() *trap {
+	defer delete(w.detectors, w.node)
+	return w.detectors[w.node].(*callDetector).trap
 }
 
 // came reports whether there is a watch, and its moment has come.

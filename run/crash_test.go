@@ -162,3 +162,37 @@ func wantCrash(t *testing.T, outcome *Outcome, says string) {
 	}
 	again(t, outcome)
 }
+
+// stopping is a cluster whose nodes end their shutdowns in this way; nil: they must be killed.
+type stopping struct {
+	*memory.Cluster
+	exit *cluster.Exit
+}
+
+func (c stopping) StopNode(ctx context.Context, node string, _ time.Duration) (*cluster.Exit, error) {
+	return c.exit, c.KillNode(ctx, node)
+}
+
+// A node that shuts down may exit in any way, or not at all, but it must not crash.
+func TestRun_Shutdown(t *testing.T) {
+	for proof, exit := range map[string]*cluster.Exit{
+		"(exit status 1)":              {Status: "exit status 1", Words: "context canceled"},
+		"(signal: terminated)":         {Status: "signal: terminated", Signal: 15},
+		"after 10s, and was killed":    nil,
+		"(signal: segmentation fault)": &segfault,
+	} {
+		virtually(t, proof, func(t *testing.T) {
+			o := inMemory(t)
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { return stopping{m, exit} })
+			outcome, h := mustRun(t.Context(), t, cutLeader(t, "nemesis=[{at: 1s, for: 500ms, shutdown: n2}]"), o)
+			if got := h.Faults[0].Proof[0]; !strings.Contains(got, proof) {
+				t.Errorf("the proof is %q", got)
+			}
+			if exit == &segfault {
+				wantCrash(t, outcome, "n2 exited unexpectedly during its shutdown")
+			} else {
+				wantVerdict(t, outcome.Result, checker.Valid, "")
+			}
+		})
+	}
+}

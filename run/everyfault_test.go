@@ -79,6 +79,7 @@ nemesis:
       - {run: %s version, at: n1, within: 10s}
       - {transfer: n3} # two in a row, because one of the nodes may lead already
       - {transfer: n2}
+      - {shutdown: n1, for: 300ms} # Kubernetes lacks it
       - %s
 `, program, loss)))
 	if err != nil {

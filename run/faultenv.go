@@ -18,7 +18,7 @@ import (
 func (r *run) faultEnv() *nemesis.Env {
 	e := &nemesis.Env{Cluster: r.cluster, Clients: r.clients.runner, Recorder: r.journal.recorder.Load()}
 	e.Clocks, e.Layout, e.ClientLinks = r.wallClocks(), r.s.Layout(), r.clients.links
-	e.Startup, e.Offers = r.bounds.startup, r.s.Offers()
+	e.Startup, e.Offers, e.Report = r.bounds.startup, r.s.Offers(), r.journal.incident
 	r.health.Serve(e)
 	e.Roster, e.Members, e.Election = r.roster, r.s.Membership(), cmp.Or(r.s.ElectionTimeout(), time.Second)
 	e.Runs = func(ctx context.Context, node, upgrade string, offset int64) history.Tested {

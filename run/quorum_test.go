@@ -70,7 +70,7 @@ func TestRun_CrashAtRestart(t *testing.T) {
 			})
 			_, h := mustRun(t.Context(), t, cutLeader(t, "workload.duration=1m", "workload.stop=after-faults",
 				"expect="+c.expect, "nemesis=[{at: 1s, sequence: [{until: written, within: 20s}, {kill: "+c.nodes+
-					", for: 1s}, {until: written, within: 20s}, {wait: 3s}]}]"), o)
+					", for: 1s}, {until: written, within: 20s}, {wait: 3s}, {restart: n1}]}]"), o)
 			if (h.Halted == nil) != (c.why == "") ||
 				h.Halted != nil && (!strings.Contains(h.Halted.Error, c.why) || h.Halted.At() > 4*time.Second) {
 				t.Errorf("the run was ended by %+v", h.Halted)

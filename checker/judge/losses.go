@@ -19,6 +19,7 @@ var nodeEffects = []struct {
 }{
 	{history.PowerLost, "lost power", "lost power", true},
 	{history.Damaged, "got damaged files", "got damaged files", true},
+	{history.ShutDown, "was shut down", "were shut down", true},
 	{history.Down, "was killed", "were killed", true},
 	{history.Restarted, "was restarted", "were restarted", true},
 	{history.Crashed, "crashed", "crashed", true},

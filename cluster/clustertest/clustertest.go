@@ -75,6 +75,7 @@ func cases() []testCase {
 		{"log grows over restarts", logs},
 		{"kill", kill},
 		{"kill takes children", killChildren},
+		{"shutdown", shutdown},
 		{"restart with data", restartWithData},
 		{"exit by itself", exitByItself},
 		{"disk", diskFiles},

@@ -73,6 +73,26 @@ func killChildren(t *testing.T, b *bench) {
 	})
 }
 
+// shutdown checks that a node gets SIGTERM, and that a node which does not react is killed.
+func shutdown(t *testing.T, b *bench) {
+	stopper, ok := b.Cluster.(cluster.Stopper)
+	if !ok {
+		return // it is optional
+	}
+	if exit, err := stopper.StopNode(t.Context(), "n2", patience); err != nil || exit == nil || exit.Words != "farewell" {
+		t.Fatalf("n2 ended with %+v, %v; want its farewell", exit, err)
+	}
+	must(t, b.PauseNode(t.Context(), "n3"))
+	if exit, err := stopper.StopNode(t.Context(), "n3", silence); err != nil || exit != nil {
+		t.Fatalf("the frozen n3 ended with %+v, %v; want a kill", exit, err)
+	}
+	for _, n := range []*Node{b.n2, b.n3} {
+		b.wantState(t, n, cluster.Stopped)
+		b.restart(t, n)
+	}
+	b.wantNoIncidents(t)
+}
+
 // restartWithData checks that data that a node synced before a kill is still there after its
 // restart.
 func restartWithData(t *testing.T, b *bench) {

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -31,9 +32,10 @@ type calls struct {
 
 // hold is a trap that has caught a call.
 type hold struct {
-	call    cluster.DiskCall
-	over    context.Context // ends when the calls go on
-	release context.CancelFunc
+	call     cluster.DiskCall
+	over     context.Context // ends when the calls go on
+	release  context.CancelFunc
+	replaced atomic.Bool // by a trap that makes calls fail, which the held calls must pass too
 }
 
 // These limit the counts, so that they fit into one message of an agent.
@@ -45,10 +47,22 @@ func (d *Disk) Trap(t cluster.DiskTrap) {
 	c := &d.calls
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.caught != nil {
-		c.caught.release()
-	}
+	held := c.caught
 	c.trap, c.caught, c.failed = t, nil, cluster.DiskCall{}
+	if held != nil {
+		held.replaced.Store(t.Fail > 0)
+		held.release()
+	}
+}
+
+// spared returns how many bytes of a write at an offset succeed, even if the trap makes it fail.
+func (c *calls) spared(offset int64) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.trap.Partial || c.failed.Failed == c.trap.Fail {
+		return 0
+	}
+	return int(-offset & (pageSize - 1))
 }
 
 // Held returns the call that the trap has caught, unless it has let the calls go on, or the first
@@ -87,6 +101,8 @@ func (d *Disk) call(ctx context.Context, name, file, to string, do func() syscal
 		return syscall.EIO
 	case h != nil && h.killed(ctx) && !after:
 		return syscall.EINTR
+	case h != nil && h.replaced.Load():
+		return d.call(ctx, name, file, to, do)
 	}
 	return do()
 }

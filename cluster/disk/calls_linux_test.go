@@ -109,6 +109,40 @@ func TestTrap_Release(t *testing.T) {
 	}
 }
 
+func TestTrap_HeldCallFails(t *testing.T) {
+	d := newDisk(t)
+	cmd := trapped(t, d, cluster.DiskTrap{Call: "rename"}, "printf x >a; mv a b || mv a c")
+	d.Trap(cluster.DiskTrap{Call: "rename", Fail: 1})
+	if err := cmd.Wait(); err != nil || textOf(d, "c") != "x" {
+		t.Errorf("the first rename did not fail, or the second did too: %v", err)
+	}
+	if got, want := d.Held(), (cluster.DiskCall{Name: "rename", File: "a", To: "b", Failed: 1}); got != want {
+		t.Errorf("the disk reports %+v, want %+v", got, want)
+	}
+}
+
+// A write within its page succeeds. The next one fills the page, and then fails.
+func TestTrap_PartialWrite(t *testing.T) {
+	d := newDisk(t)
+	f, err := os.OpenFile(filepath.Join(d.Data(), "log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	const size = 1500
+	for i, want := range []int{size, size, pageSize - 2*size, size} {
+		if n, err := f.Write(make([]byte, size)); n != want || (err == nil) != (want == size) {
+			t.Fatalf("write %d took %d bytes, want %d: %v", i+1, n, want, err)
+		}
+		if i == 0 {
+			d.Trap(cluster.DiskTrap{Call: "write", Fail: 2, Partial: true})
+		}
+	}
+	if got := len(textOf(d, "log")); got != pageSize+size {
+		t.Errorf("the log has %d bytes", got)
+	}
+}
+
 // A torn power loss leaves each page old or new, and of appended data a beginning.
 func TestTear(t *testing.T) {
 	d := newDisk(t)

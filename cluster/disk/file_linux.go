@@ -2,6 +2,7 @@ package disk
 
 import (
 	"context"
+	"slices"
 	"syscall"
 
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
@@ -30,34 +31,30 @@ func (f *file) Read(ctx context.Context, buffer []byte, offset int64) (fuse.Read
 
 // Write implements fs.FileWriter.
 func (f *file) Write(ctx context.Context, data []byte, offset int64) (written uint32, errno syscall.Errno) {
-	errno = f.fill(ctx, offset, len(data), func() syscall.Errno {
-		written, errno = f.LoopbackFile.Write(ctx, data, offset)
-		return errno
-	})
+	write := func() syscall.Errno {
+		return f.write(ctx, uint64(offset), len(data), true, func() (errno syscall.Errno) {
+			written, errno = f.LoopbackFile.Write(ctx, data, offset)
+			return errno
+		})
+	}
+	d := f.node.disk
+	spared := d.calls.spared(offset)
+	// It is no call of a program if the kernel writes a mapped page back.
+	if caller, _ := fuse.FromContext(ctx); caller == nil || caller.Pid == 0 || spared >= len(data) {
+		errno = write()
+	} else if errno = d.call(ctx, cluster.CallWrite, f.node.Path(nil), "", write); errno == syscall.EIO && spared > 0 {
+		data = data[:spared]
+		errno = write()
+	}
 	return written, errno
 }
 
-// Writev implements fs.FileWritever.
-func (f *file) Writev(ctx context.Context, data [][]byte, offset int64) (written uint32, errno syscall.Errno) {
-	size := 0
-	for _, part := range data {
-		size += len(part)
+// Writev hides the one of LoopbackFile, which would write past the disk.
+func (f *file) Writev(ctx context.Context, data [][]byte, offset int64) (uint32, syscall.Errno) {
+	if len(data) == 1 {
+		return f.Write(ctx, data[0], offset)
 	}
-	errno = f.fill(ctx, offset, size, func() syscall.Errno {
-		written, errno = f.LoopbackFile.Writev(ctx, data, offset)
-		return errno
-	})
-	return written, errno
-}
-
-// fill executes do, which writes data. That is no call of a program if the kernel writes a mapped
-// page back.
-func (f *file) fill(ctx context.Context, offset int64, size int, do func() syscall.Errno) syscall.Errno {
-	write := func() syscall.Errno { return f.write(ctx, uint64(offset), size, true, do) }
-	if caller, _ := fuse.FromContext(ctx); caller == nil || caller.Pid == 0 {
-		return write()
-	}
-	return f.node.disk.call(ctx, cluster.CallWrite, f.node.Path(nil), "", write)
+	return f.Write(ctx, slices.Concat(data...), offset)
 }
 
 // Allocate implements fs.FileAllocater.

@@ -186,6 +186,25 @@ func (n *node) kill(ctx context.Context) error {
 	return n.killLocked(ctx)
 }
 
+// stop asks the node to exit, and kills it after grace. A kill may come in between.
+func (n *node) stop(ctx context.Context, grace time.Duration) (exit *cluster.Exit, err error) {
+	n.orders.Lock()
+	p := n.current()
+	runs := p != nil && p.expect(true)
+	n.orders.Unlock()
+	if !runs {
+		return nil, fmt.Errorf("cannot shut node %s down: it is not running", n.name)
+	}
+	_ = p.cmd.Process.Signal(syscall.SIGTERM) // it may have just exited
+	select {
+	case <-p.exited:
+		exit = new(n.exit(p))
+	case <-time.After(grace):
+	case <-ctx.Done():
+	}
+	return exit, n.kill(ctx)
+}
+
 // end kills the node and prevents further starts.
 func (n *node) end(ctx context.Context) error {
 	n.orders.Lock()

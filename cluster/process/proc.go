@@ -64,11 +64,15 @@ func (p *proc) expect(end bool) (alive bool) {
 func (p *proc) reap(then func()) (surprise bool) {
 	wallclock.AwaitExit(p.pid())
 	_ = p.cmd.Wait() // ProcessState says how it ended
+	var others []int
 	p.mu.Lock()
 	if !p.killed {
-		_, _ = p.killAll() // it may have left no process behind
+		others, _ = p.killAll() // it may have left no process behind
 	}
 	p.mu.Unlock()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	_ = awaitEnded(ctx, others) // a child that hangs must not hide the exit
 	then()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -116,8 +120,7 @@ func (p *proc) killAll() (others []int, err error) {
 	return others, syscall.Kill(-p.pid(), syscall.SIGKILL)
 }
 
-// kill returns when the process is reaped, and all others of the node have ended too. They could
-// hold locks that the next start needs.
+// kill returns when the process is reaped, and all others of the node have ended too.
 func (p *proc) kill(ctx context.Context) (err error) {
 	var others []int
 	p.mu.Lock()
@@ -136,7 +139,12 @@ func (p *proc) kill(ctx context.Context) (err error) {
 			return fmt.Errorf("process %d did not end after SIGKILL: %w", p.pid(), ctx.Err())
 		}
 	}
-	for _, pid := range others {
+	return awaitEnded(ctx, others)
+}
+
+// awaitEnded waits for children that were killed. They could hold locks that the next start needs.
+func awaitEnded(ctx context.Context, children []int) error {
+	for _, pid := range children {
 		for holdsFiles(pid) {
 			if ctx.Err() != nil {
 				return fmt.Errorf("its child %d did not end after SIGKILL: %w", pid, ctx.Err())

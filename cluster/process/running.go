@@ -84,6 +84,16 @@ func (c *running) KillNode(ctx context.Context, node string) error {
 	return n.kill(ctx)
 }
 
+// StopNode implements cluster.Stopper.
+func (c *running) StopNode(ctx context.Context, node string, grace time.Duration) (*cluster.Exit, error) {
+	n, err := c.open(node)
+	if err != nil {
+		return nil, err
+	}
+	c.hurry(node)
+	return n.stop(ctx, grace)
+}
+
 // hurry ends the wait for a node that is starting, so that a fault can strike during its recovery.
 func (c *running) hurry(node string) {
 	if end, ok := c.starts.Load(node); ok {

@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strconv"
 	"syscall"
@@ -53,6 +54,12 @@ func main() {
 	if err := json.Unmarshal([]byte(*args), &view); err != nil {
 		log.Fatalf("testnode: -view: %v", err)
 	}
+	stop := make(chan os.Signal, 1)
+	signal.Notify(stop, syscall.SIGTERM)
+	go func() {
+		<-stop
+		log.Fatal("farewell")
+	}()
 	n := &node{view: view, streams: map[string]*stream{}}
 	go func() { log.Fatal(n.servePeers()) }()
 	log.Printf("%s started", view.Node)

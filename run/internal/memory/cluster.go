@@ -110,6 +110,11 @@ func (c *Cluster) KillNode(_ context.Context, name string) error {
 	return nil
 }
 
+// StopNode implements cluster.Stopper.
+func (c *Cluster) StopNode(ctx context.Context, name string, _ time.Duration) (*cluster.Exit, error) {
+	return &cluster.Exit{Status: "exit status 0"}, c.KillNode(ctx, name)
+}
+
 // PauseNode freezes a node.
 func (c *Cluster) PauseNode(_ context.Context, name string) error {
 	c.set(name, cluster.Paused)
