@@ -25,7 +25,8 @@ type moments []*moment
 // mostMoments limits the kinds of lines, and those of calls.
 const mostMoments = 250
 
-// each calls do for the moment of each condition. They are texts, as a census records them.
+// each calls do for the moment of each condition. They are texts, as a census records them. A
+// condition that counts calls belongs to another recipe, and takes no turn from at-moments.
 func (all moments) each(conditions []string, do func(i int, m *moment)) {
 	if len(conditions) == 0 {
 		return
@@ -33,7 +34,7 @@ func (all moments) each(conditions []string, do func(i int, m *moment)) {
 	for _, m := range all {
 		begin := strings.TrimSuffix((*draw.Moment)(m).Until().String(), "optional: true}") // the nodes may follow
 		for i, c := range conditions {
-			if strings.HasPrefix(c, begin) {
+			if rest, ok := strings.CutPrefix(c, begin); ok && !strings.HasPrefix(rest, "hit:") {
 				do(i, m)
 			}
 		}
@@ -198,7 +199,7 @@ func (m *moment) turn(risk int) int {
 	if m.Runs == 1 {
 		turn++
 	}
-	if m.Call != "" && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == m.After {
+	if draw.Moment(*m).Repeats() {
 		turn++
 	}
 	return turn

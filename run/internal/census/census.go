@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/history"
@@ -37,11 +38,14 @@ type Cause struct {
 	Recovery bool `json:"recovery,omitempty"`
 }
 
+// IsMaintenance reports whether the cause is a task of maintenance.
+func (c Cause) IsMaintenance() bool { return strings.HasPrefix(c.Fault, "maintain:") }
+
 // mostCauses limits the causes of a kind.
 const mostCauses = 4
 
 // Add counts sightings, and keeps their causes as far as they are new and there is room. There is
-// always room for one recovery.
+// always room for one recovery, and for maintenance.
 func (k *Kind) Add(count int, causes ...Cause) {
 	k.Count += count
 	for _, c := range causes {
@@ -49,7 +53,7 @@ func (k *Kind) Add(count int, causes ...Cause) {
 			return old.Fault == c.Fault && (old.Lasted == 0) == (c.Lasted == 0)
 		})
 		firstRecovery := c.Recovery && !slices.ContainsFunc(k.Causes, func(old Cause) bool { return old.Recovery })
-		if firstRecovery || !known && len(k.Causes) < mostCauses {
+		if firstRecovery || !known && (len(k.Causes) < mostCauses || c.IsMaintenance()) {
 			k.Causes = append(k.Causes, c)
 		}
 	}

@@ -27,7 +27,7 @@ func (e *episode) atMoments() (all steps) {
 		e.allowAll()
 	}
 	for _, m := range due {
-		if one := e.atMoment(m); one != nil && (all == nil || e.estimate(join(all, one)) < 3*enoughTime) {
+		if one := e.atMoment(m, e.strikeAt); one != nil && (all == nil || e.estimate(join(all, one)) < 3*enoughTime) {
 			all = join(all, one, e.recovery(1))
 		}
 	}
@@ -63,25 +63,29 @@ func (w *writer) dueMoments() (due []Moment) {
 	return due[:min(len(due), momentsPerRun)]
 }
 
+// A striker writes the fault for the node that has reached a moment, if the run has such a fault.
+// It must be measurable inside a fault of the kind around. If that is still active, leave ends it.
+type striker func(m Moment, node nemesis.Selector, around nemesis.Kind, leave steps) steps
+
 // atMoment writes steps that provoke a moment, wait for it, and strike. It writes none if the run
 // has no fault for that.
-func (e *episode) atMoment(m Moment) steps {
+func (e *episode) atMoment(m Moment, strikeAt striker) steps {
 	cause, provoker := e.cause(m)
 	trigger := step{Until: m.Until(), For: e.waitFor(m, cause), Name: e.newName()}
 	if cause.Recovery { // the other nodes may do the same all the time
 		trigger.Until = m.Until(nodesOf(provoker))
 	}
-	fault, lasts := e.strikeAt(m, nodesOf(trigger), kindOf(provoker))
-	strike := lasting(fault, lasts)
+	var leave steps
+	if provoker.Fault != nil && cause.Lasted == 0 && !cause.IsMaintenance() {
+		leave = end(provoker)
+	}
+	strike := strikeAt(m, nodesOf(trigger), kindOf(provoker), leave)
 	switch {
-	case fault.Fault == nil:
+	case strike == nil:
 		return nil
 	case provoker.Fault == nil:
 		return e.busy(join(steps{trigger}, strike))
 	case cause.Lasted == 0:
-		if e.chance(50) { // the first victim is back first
-			strike = during(fault, end(provoker), wait(lasts))
-		}
 		return e.busy(during(provoker, steps{trigger}, strike))
 	}
 	lasted := min(cause.Lasted, longestProvoker)
@@ -113,7 +117,7 @@ func (w *writer) waitFor(m Moment, c census.Cause) time.Duration {
 	if c.Recovery {
 		within += w.lessons.Startup.Round(time.Second)
 	}
-	if slices.ContainsFunc(m.Causes, func(c census.Cause) bool { return !c.Recovery }) {
+	if !c.IsMaintenance() && slices.ContainsFunc(m.Causes, func(c census.Cause) bool { return !c.Recovery }) {
 		within = max(within, usualWait)
 	}
 	return min(within*time.Duration(1+m.Missed), longestWait)
@@ -172,10 +176,12 @@ func Provokers(causes []census.Cause) (all []census.Cause) {
 			c.Fault, stops = kind.Traits.Includes+":"+nodes, true
 		}
 		switch {
-		case stops && c.Lasted == 0 && (kind.Traits.MayExit || nodes == " all"):
+		case stops && c.Lasted == 0 && (kind.Traits.MayExit || kind.Traits.Graceful || nodes == " all"):
 			continue
 		case !stops && kind.Traits.Like == "broken-disk": // a report of that error would never come
 			continue
+		case c.IsMaintenance():
+			c = atAllNodes(c)
 		case kind.Traits.Like == "kill":
 			c.Fault, c.Lasted = "kill: one", 100*time.Millisecond
 		case !stops && kind.Form.Class != nemesis.CutsLinks && kind.Form.Class != nemesis.StrainsLinks:
@@ -184,6 +190,17 @@ func Provokers(causes []census.Cause) (all []census.Cause) {
 		all = append(all, c)
 	}
 	return all
+}
+
+// atAllNodes returns the same maintenance for all nodes. The wait begins with the request, even if
+// the work comes after the answer.
+func atAllNodes(c census.Cause) census.Cause {
+	fault, _ := nemesis.ParseFault(c.Fault) // schism has written it
+	task := new(nemesis.Maintain)
+	if m, ok := fault.(*nemesis.Maintain); ok {
+		task.Task = m.Task
+	}
+	return census.Cause{Fault: task.String(), Within: c.Lasted + c.Within}
 }
 
 // crashesAt returns the kinds of crashes for a call, or for a line if that is empty. The more a
@@ -201,9 +218,8 @@ func crashesAt(call string, after bool) []string {
 	return []string{kill, kill, loss, loss, torn}
 }
 
-// strikeAt returns a fault for the node that has reached a moment, and how long it lasts. It must
-// be measurable inside a fault of the kind around. The step has no fault if the run has none.
-func (e *episode) strikeAt(m Moment, node nemesis.Selector, around nemesis.Kind) (step, time.Duration) {
+// strikeAt is the striker that crashes, pauses or isolates nodes.
+func (e *episode) strikeAt(m Moment, node nemesis.Selector, around nemesis.Kind, leave steps) steps {
 	call, _, _ := strings.Cut(m.Call, " ")
 	kinds, class := crashesAt(call, m.After), around.Form.Class
 	if m.Call == "" && around.Name != "pause" {
@@ -214,7 +230,7 @@ func (e *episode) strikeAt(m Moment, node nemesis.Selector, around nemesis.Kind)
 	}
 	kinds = e.possible(kinds...)
 	if len(kinds) == 0 {
-		return step{}, 0
+		return nil
 	}
 	kind, victims := pick(e.random, kinds...), []nemesis.Selector{node, node}
 	crashes := kind != "partition" && kind != "pause"
@@ -227,8 +243,12 @@ func (e *episode) strikeAt(m Moment, node nemesis.Selector, around nemesis.Kind)
 		}
 	}
 	fault := e.fault(isolating(kind), pick(e.random, victims...))
+	lasts := e.beats(failover)
 	if crashes {
-		return fault, e.beats(pick(e.random, unnoticed, 1))
+		lasts = e.beats(pick(e.random, unnoticed, 1))
 	}
-	return fault, e.beats(failover)
+	if leave != nil && e.chance(50) { // the first victim is back first
+		return during(fault, leave, wait(lasts))
+	}
+	return lasting(fault, lasts)
 }

@@ -1,7 +1,10 @@
 package draw
 
 import (
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"schism/nemesis"
 	"schism/run/internal/census"
@@ -26,5 +29,46 @@ func TestAtMoments_OneNode(t *testing.T) {
 func TestProvokers_DiskError(t *testing.T) {
 	if got := Provokers([]census.Cause{{Fault: "disk-error: {at: one}"}}); len(got) > 0 {
 		t.Errorf("a run would wait after %v", got)
+	}
+}
+
+// A wait inside a shutdown begins when the node has exited, so its last lines would never come.
+func TestProvokers_ShutdownAndMaintenance(t *testing.T) {
+	got := Provokers([]census.Cause{{Fault: "shutdown: one"}, {Fault: "shutdown: one", Lasted: time.Second},
+		{Fault: "maintain: {task: compact, at: leader}", Lasted: time.Second, Within: time.Second}})
+	want := []census.Cause{{Fault: "kill: one", Lasted: time.Second},
+		{Fault: "maintain: {task: compact}", Within: 2 * time.Second}}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// Each call of a compaction meets a crash in one recipe, and an error in the other.
+func TestAtEachCall(t *testing.T) {
+	s := surveyOf(t, Base{Text: []byte("{name: e, cluster: {system: etcd}}")})
+	var l Lessons
+	for _, call := range []string{"rename new", "unlink old"} {
+		kind := census.Kind{Call: call, Causes: []census.Cause{{Fault: "maintain: {task: compact}"}}}
+		l.Moments = append(l.Moments, Moment{Kind: kind}, Moment{Kind: kind, After: true})
+	}
+	for recipe, want := range map[string]string{
+		"in-maintenance": "kill after rename, kill after unlink",
+		"failing-calls":  "broken-disk before rename, broken-disk before unlink",
+	} {
+		var got []string
+		byRecipe(t, s, recipe, l, 1).Nemesis.Each(func(task *nemesis.Step) {
+			if kindOf(*task).Name != "maintain" {
+				return
+			}
+			m, effect := task.Meanwhile[0].Until.Moment(), kindOf(task.Meanwhile[1]).Effects()[0]
+			if m.After != "" {
+				got = append(got, effect+" after "+m.After)
+			} else {
+				got = append(got, effect+" before "+m.Before)
+			}
+		})
+		if slices.Sort(got); strings.Join(got, ", ") != want {
+			t.Errorf("%s strikes with %q, want %s", recipe, got, want)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,8 +14,12 @@ import (
 func (l Lessons) aimDiskErrors(list steps) {
 	other := map[string]string{cluster.CallWrite: cluster.CallFsync, cluster.CallFsync: cluster.CallWrite}
 	each(list, func(s *step) {
-		if f, ok := s.Fault.(*nemesis.DiskError); ok && f.Files == "" && !l.often(f.Call) && l.often(other[f.Call]) {
-			f.Call = other[f.Call]
+		f, ok := s.Fault.(*nemesis.DiskError)
+		if !ok || f.Files != "" {
+			return
+		}
+		if call := cmp.Or(f.Call, cluster.CallWrite); !l.often(call) && l.often(other[call]) {
+			f.Call, f.Partial = other[call], false
 		}
 	})
 }

@@ -23,6 +23,7 @@
 // first. It provokes each with a fault that came before it then. Its waits are optional, so a
 // moment that does not come costs no run; shrinking removes such a wait or makes it required. A
 // trigger fires only on the first matching call, so the recipe recoveries tries the later calls.
+// in-maintenance and failing-calls provoke calls in the same way, but choose them at random.
 //
 // Each fault gets a name such as late-heir-3, which says which recipe wrote it. The names survive
 // in the scenario of a run and of a finding, and the accounts of the recipes rest on them

@@ -63,14 +63,14 @@ func TestRecipes_All(t *testing.T) {
 		if !strings.Contains(r.About, ". ") || !strings.HasSuffix(r.About, ".") {
 			t.Errorf("%s must say what happens, and which bugs that shows: %q", r.Name, r.About)
 		}
-		one := byRecipe(t, s, r.Name, Lessons{}, 1)
+		one := byRecipe(t, s, r.Name, Lessons{Moments: someCalls()}, 1)
 		for _, p := range one.Nemesis.Faults(one.Workload.Duration) {
 			if name := recipeOf(p.What); name != r.Name && (r.Scope == Episode || !slices.Contains(names(s.recipes), name)) {
 				t.Errorf("%s has written the step %s", r.Name, p.What)
 			}
 		}
 		for _, without := range [][]string{{"kill", "clock", "load"}, {"power-loss", "transfer", "one-way", "delay"}} {
-			one, err := tryRecipe(t, s, r.Name, Lessons{Without: without}, 2)
+			one, err := tryRecipe(t, s, r.Name, Lessons{Without: without, Moments: someCalls()}, 2)
 			if err != nil && strings.Contains(err.Error(), errRefused.Error()) {
 				t.Errorf("%s without %v: %v", r.Name, without, err)
 			}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/cluster"
 	"schism/internal/logline"
 	"schism/nemesis"
 	"schism/run/internal/census"
@@ -61,13 +62,21 @@ type Moment struct {
 	Tried  int  `json:"tried,omitempty"`      // how many steps were to wait for it
 	Struck int  `json:"struck,omitempty"`
 	Missed int  `json:"missed,omitempty"` // how often it did not come in time
+
+	hit int // which call of its kind; 0: the first
+}
+
+// Repeats reports whether the files are mostly the same as at a neighbouring moment. What matters
+// is the state before an fsync, and after any other call.
+func (m Moment) Repeats() bool {
+	return m.Call != "" && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == m.After
 }
 
 // Until returns the condition that waits for the moment at some nodes, or at all. It is optional,
 // so a run tests a plain fault if the moment does not come.
 func (m Moment) Until(at ...nemesis.Selector) nemesis.Condition {
 	name, files, _ := strings.Cut(m.Call, " ")
-	c := &nemesis.Moment{Log: logline.Pattern(m.Line), Before: name, Files: files, At: at, Optional: true}
+	c := &nemesis.Moment{Log: logline.Pattern(m.Line), Before: name, Files: files, Hit: m.hit, At: at, Optional: true}
 	if m.After {
 		c.Before, c.After = "", name
 	}

@@ -85,6 +85,12 @@ func inGo() []*Recipe {
 		{Name: "recoveries", Scope: Quick, Weight: 8, write: (*episode).recoveries,
 			About: "One node restarts again and again, and crashes each time at another call to its disk. " +
 				"It shows recoveries and snapshots that cannot be interrupted."},
+		{Name: "in-maintenance", Scope: Quick, Weight: 8, Needs: []string{"maintenance"}, write: (*episode).inMaintenance,
+			About: "Nodes do their maintenance again and again, and crash each time at another call to their disks. " +
+				"It shows compactions and snapshots that cannot be interrupted."},
+		{Name: "failing-calls", Scope: Quick, Weight: 8, write: (*episode).failingCalls,
+			About: "Each kind of disk call that earlier runs have shown fails once, and the node restarts later. " +
+				"It shows compactions, snapshots and recoveries that delete old data although the new is not saved."},
 		{Name: "overlap", Scope: Quick, Weight: 3, write: (*episode).overlap,
 			About: "Episodes of links run beside episodes of nodes. Their faults overlap in ways that no episode has."},
 		{Name: "power-losses", Scope: Quick, Weight: 2, write: (*episode).powerLosses, factor: ifSystemIsSlow,

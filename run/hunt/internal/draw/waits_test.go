@@ -26,8 +26,9 @@ cluster: {system: memory, options: {defects: [offers]}}
 workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, timeout: 500ms, watchers: false}
 `
 	l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: 400 * time.Millisecond},
-		Pace:    Pace{Latency: time.Millisecond, Capacity: 40},
-		Moments: []Moment{{Kind: census.Kind{Line: "started", Causes: []census.Cause{{Fault: "kill: one"}}}}}}
+		Pace: Pace{Latency: time.Millisecond, Capacity: 40},
+		Moments: append(someCalls(),
+			Moment{Kind: census.Kind{Line: "started", Causes: []census.Cause{{Fault: "kill: one"}}}})}
 	var spaces []*Space
 	for _, set := range [][]string{
 		{"cluster.nodes=3"}, {"cluster.nodes=5"}, {"cluster.nodes=3", "cluster.spares=1", "workload.retry=same-identity"},
@@ -56,6 +57,15 @@ workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, ti
 	}
 }
 
+// someCalls returns a disk call of maintenance, one of a recovery, and one of an election.
+func someCalls() (all []Moment) {
+	for _, c := range []census.Cause{{Fault: "maintain: {}"}, {Fault: "kill: one", Lasted: time.Second, Recovery: true},
+		{Fault: "partition: [leader, rest]"}} {
+		all = append(all, Moment{Kind: census.Kind{Call: "rename new", Causes: []census.Cause{c}}, After: true})
+	}
+	return all
+}
+
 // weightOf returns more runs for the recipes with many choices.
 func weightOf(r *Recipe) int {
 	if r.Name == "changes" || r.Text == "" && r.Scope == Episode {
@@ -74,6 +84,8 @@ func withStandIns(t *testing.T, s *scenario.Scenario) *scenario.Scenario {
 		_, onDisk := step.Fault.(nemesis.OnDisk)
 		switch kind := kindOf(*step); {
 		case step.Fault == nil:
+		case kind.Traits.Graceful && len(step.Meanwhile) > 0 && step.Meanwhile[0].Fault != nil: // no node is left to kill
+			step.Meanwhile[0].Fault = harmless{step.Meanwhile[0].Fault}
 		case onDisk && slices.Contains(kind.Effects(), "kill"):
 			kill, err := nemesis.ParseFault(strings.Replace(step.Fault.String(), kind.Name, "kill", 1))
 			if step.Fault = (aimedAs{step.Fault, kill}); err != nil {

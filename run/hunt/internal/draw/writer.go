@@ -42,6 +42,9 @@ func (d *draft) writer() *writer {
 	kinds := d.faultKinds(d.withDisks)
 	w := &writer{draft: d, drawn: kinds, allowed: kinds, drift: toleratedDrift(d.base)}
 	w.beat = pick(w.random, 300*time.Millisecond, time.Second, 2*time.Second)
+	if len(d.base.Nodes()) == 1 { // no other node has to notice a fault
+		w.beat = 300 * time.Millisecond
+	}
 	// Time-outs have a random part, and the election takes time too.
 	measured := (cmp.Or(d.lessons.Leader.Failover, d.base.Timeouts.Failover) * 3 / 4).Round(10 * time.Millisecond)
 	if election := cmp.Or(d.base.ElectionTimeout(), measured); election > 0 {
@@ -59,7 +62,7 @@ func (d *draft) writer() *writer {
 // time is unknown.
 func (w *writer) forTheme() {
 	w.withoutExits()
-	if w.base.ElectionTimeout() == 0 && !w.elects {
+	if w.base.ElectionTimeout() == 0 && !w.elects && len(w.base.Nodes()) > 1 {
 		w.beat = max(w.beat, time.Second)
 	}
 }

@@ -26,7 +26,7 @@ var groups = map[string]string{
 	"any-network":    "any-cut|loss|delay|rate-limit|corrupt|late-data",
 	"any-power-loss": "power-loss|torn-power-loss",
 	"any-disk":       "any-power-loss|full-disk|broken-disk|disk-error",
-	"any-restart":    "any-disk|kill|restart|rolling-restart|upgrade|replace",
+	"any-restart":    "any-disk|kill|shutdown|restart|rolling-restart|upgrade|replace",
 	"any-members":    "add|remove|replace",
 }
 

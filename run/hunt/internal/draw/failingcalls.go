@@ -1,0 +1,50 @@
+package draw
+
+import (
+	"strings"
+
+	"schism/cluster"
+	"schism/nemesis"
+	"schism/run/internal/census"
+)
+
+// failingCalls lets one kind of disk call after the other fail. A plain disk error nearly always
+// meets the log, and never the rename of a snapshot.
+//
+// A failed fsync shows only in a power loss. But a node that restarts in between reads the lost
+// pages from the cache, and cannot know. So a run has a power loss inside each error, or none.
+func (e *episode) failingCalls() steps {
+	if e.allowAll(); !e.can("disk-error", "kill") {
+		return nil
+	}
+	fsyncs := e.can("power-loss") && e.lessons.Turns[e.recipe].Due >= firstRound && e.chance(33)
+	if !fsyncs {
+		e.drawn = nil
+		e.allowed = filter(e.allowed, func(k nemesis.Kind) bool { return k.Name != "power-loss" })
+	}
+	var calls []Moment
+	for _, m := range e.moments(true) {
+		if m.After && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == fsyncs { // each call has such a moment
+			m.After, m.Causes = false, []census.Cause{pick(e.random, surest(m.Causes)...)}
+			calls = append(calls, m)
+		}
+	}
+	fail := func(_ Moment, node nemesis.Selector, _ nemesis.Kind, leave steps) steps {
+		var loss steps
+		if fsyncs {
+			loss = lasting(e.strike("power-loss: %s", node), crashTime)
+		}
+		// If the call does not come, a write must fail instead, and a node that is cut off makes none.
+		return during(e.strike("disk-error: {at: %s, held: true}", node), leave, wait(e.beat), loss)
+	}
+	return e.atEachCall(calls, fail)
+}
+
+// surest returns the restarts and the maintenance among some causes, or all if there are none. A
+// call may have followed any other fault by chance.
+func surest(causes []census.Cause) []census.Cause {
+	if sure := filter(causes, func(c census.Cause) bool { return c.Recovery || c.IsMaintenance() }); len(sure) > 0 {
+		return sure
+	}
+	return causes
+}
