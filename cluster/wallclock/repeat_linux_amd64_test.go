@@ -39,3 +39,20 @@ func TestRepeat_NoEINTR(t *testing.T) {
 	})
 	expect("epoll_wait failed")
 }
+
+// A signal may wake one thread, and be taken by another. The first must still repeat its call.
+func TestRepeat_SignalOfAnotherThread(t *testing.T) {
+	t.Parallel()
+	w := startWaiter(t, build(t, "gcc", "-pthread", "testdata/sigwait.c"))
+	w.set(t, cluster.ClockShift{Offset: time.Hour})
+	for range 500 {
+		syscall.Kill(w.pid, syscall.SIGSTOP)
+		syscall.Kill(w.pid, syscall.SIGCONT)
+		time.Sleep(100 * time.Microsecond)
+	}
+	w.set(t, cluster.ClockShift{})
+	syscall.Kill(w.pid, syscall.SIGTERM)
+	if got := w.line(t); got != "sigwait returned 0" {
+		t.Errorf("the program says %q", got)
+	}
+}

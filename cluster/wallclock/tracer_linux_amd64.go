@@ -259,6 +259,9 @@ func (s *session) resume(id int, thread *traced, signal unix.Signal, event int) 
 	if !entering {
 		thread.repeat(id, &r)
 	}
+	// The kernel repeats a call only on its way to a signal, which another thread may have taken. The
+	// program would then get beginAgain as an error. A further stop leads it on that way.
+	repeats := signal == unix.SIGTRAP|0x80 && int64(r.Rax) == beginAgain
 	switch {
 	case signal == unix.SIGTRAP|0x80 && thread.wait != nil:
 		thread.wait.end(id)
@@ -273,6 +276,8 @@ func (s *session) resume(id int, thread *traced, signal unix.Signal, event int) 
 		pass = signal
 	}
 	switch {
+	case repeats:
+		_ = unix.PtraceInterrupt(id)
 	case !thread.leave && !s.closing:
 	case entering: // to detach here would interrupt the call, and no tracer would repeat it
 		_ = unix.PtraceInterrupt(id)
