@@ -66,7 +66,7 @@ func excuseExit(h *history.History, x history.Exit) string {
 		}
 		if recent && !startedAfter(h, x, f) {
 			harmed = append(harmed, effects[history.ClockWrong]...)
-			if !x.Segfault() {
+			if !x.Segfault() && !exitedAgain(h, x, f) {
 				harmed = append(harmed, effects[history.DiskSlow]...)
 			}
 		}
@@ -227,4 +227,13 @@ func startedAfter(h *history.History, x history.Exit, f *history.FaultLife) bool
 	restart := lastRestart(h, x)
 	return restart != nil && slices.Contains(restart.Resolved().Effects[history.Down], x.Node) &&
 		!f.ActiveBetween(restart.End, x.At)
+}
+
+// exitedAgain reports whether a node exits after a fault although it had already exited. No fault
+// has started it in between, so the end of the run has, when all faults were over.
+func exitedAgain(h *history.History, x history.Exit, f *history.FaultLife) bool {
+	restart := lastRestart(h, x)
+	return !f.ActiveAt(x.At) && slices.ContainsFunc(h.UnexpectedExits(), func(first history.Exit) bool {
+		return first.Node == x.Node && first.At < x.At && (restart == nil || restart.End < first.At)
+	})
 }
