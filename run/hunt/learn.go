@@ -194,7 +194,8 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 			}
 		}
 		more := append(slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
-			return !slices.Contains(causes.Effects(kind), need)
+			// A disk error is like a broken disk, which includes a kill: it proves little without a restart.
+			return !slices.Contains(causes.Effects(causes.Effects(kind)...), need)
 		}), kinds...)
 		if slices.ContainsFunc(h.Faults(), func(k nemesis.Kind) bool { return !slices.Contains(more, k.Name) }) {
 			kinds = more

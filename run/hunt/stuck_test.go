@@ -134,7 +134,8 @@ func TestStuck_AvoidedBeforeShrinking(t *testing.T) {
 		t.Errorf("after one run, the search avoids %v", kinds)
 	}
 	see(t, h, system, "{kill: n2, for: 1s}")
-	if kinds := avoided(); !slices.Contains(kinds, "kill") || slices.Contains(kinds, "pause") {
+	if kinds := avoided(); !slices.Contains(kinds, "kill") || !slices.Contains(kinds, "disk-error") ||
+		slices.Contains(kinds, "pause") {
 		t.Errorf("after two runs, the search avoids %v", kinds)
 	}
 }

@@ -4,7 +4,7 @@ weight: 2
 set: {workload: {write-once: 10%}}
 times: 6
 steps:
-  - load: 1000/s
+  - load: 300/s
     name: busy
     meanwhile:
       - wait: 200ms
