@@ -7,6 +7,8 @@
 # Nor does a follower start again that dies after it has saved the leader's snapshot, and before it
 # has saved the new epoch: https://github.com/apache/zookeeper/pull/1109. That is stale-epoch, and
 # new-epoch is its control. No setting avoids it, so the hunt needs `--ignore crashed-node`.
+#
+# It also needs `--without short-writes`: ZooKeeper appends behind half a record, and loses writes.
 name: correct-zookeeper
 description: ZooKeeper with a write before each read, from which a hunt starts.
 cluster:

@@ -2,10 +2,14 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"io"
 	"log"
 	"net/http"
 	"os"
+	"os/signal"
+	"syscall"
 )
 
 // store fsyncs each put. get returns "" for a key without a value.
@@ -13,6 +17,7 @@ type store interface {
 	get(key string) (string, error)
 	put(key, value string) error
 	compact() error
+	Close() error
 }
 
 func main() {
@@ -23,7 +28,18 @@ func main() {
 	handle("GET /kv/{key}", func(key, _ string) (string, error) { return db.get(key) })
 	handle("PUT /kv/{key}", func(key, value string) (string, error) { return "", db.put(key, value) })
 	handle("POST /compact", func(_, _ string) (string, error) { return "", db.compact() })
-	log.Fatal(http.ListenAndServe(os.Args[2], nil))
+	server := &http.Server{Addr: os.Args[2]}
+	ended, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	go func() {
+		if err := server.ListenAndServe(); ended.Err() == nil {
+			log.Fatal(err)
+		}
+	}()
+	<-ended.Done()
+	if err := errors.Join(server.Shutdown(context.Background()), db.Close()); err != nil {
+		log.Fatal(err)
+	}
 }
 
 func handle(pattern string, do func(key, body string) (string, error)) {
