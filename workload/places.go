@@ -52,7 +52,7 @@ type closedNode struct{}
 func (closedNode) Close() {}
 
 func (closedNode) Do(context.Context, Op) Answer {
-	return Answer{Kind: history.Fail, Error: history.NotSent + "the node is no member yet"}
+	return Answer{Kind: history.Fail, Error: history.NotSent + "the node is not a member yet"}
 }
 
 // of returns the connection for an operation.

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -62,8 +64,9 @@ type Runner struct {
 	written     []chan string // for each watcher, the last written key, unless it has read that
 	lastWritten string
 
-	mu      sync.Mutex // guards Generator and random
+	mu      sync.Mutex // guards Generator, random and gaps
 	random  *rand.Rand
+	gaps    writeGaps
 	load    load
 	highest history.Process
 	late    *Lateness // of an open loop that has ended
@@ -95,7 +98,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	if err := r.check(); err != nil {
 		return err
 	}
-	r.random = Random(r.Seed)
+	r.random, r.gaps = Random(r.Seed), newWriteGaps()
 	for r.watches(len(r.written)) {
 		r.written = append(r.written, make(chan string, 1))
 	}
@@ -164,7 +167,7 @@ func (r *Runner) client(ctx context.Context, i int) error {
 	seat := r.first(i)
 	defer func() { seat.close() }()
 	pause, restarts := firstPause, make(restarts)
-	for op, ok := r.next(ctx, i, seat); ok; op, ok = r.next(ctx, i, seat) {
+	for op, followed := range r.operations(ctx, i, &seat) {
 		began := time.Now()
 		a, err := r.operation(seat.of(op), process, op)
 		if err != nil {
@@ -178,6 +181,7 @@ func (r *Runner) client(ctx context.Context, i int) error {
 			seat.close()
 			seat = r.sit(i)
 			process = r.replace(process)
+		case followed: // after a pause, the write might reach a node that has just come back
 		case !history.Served(a.Kind, a.Error):
 			clock.Sleep(ctx, pause-time.Since(began)) // a timeout has already used up this time
 			pause = min(2*pause, r.longestPause())
@@ -191,21 +195,48 @@ func (r *Runner) client(ctx context.Context, i int) error {
 	return nil
 }
 
+// operations yields each operation of client i when it may be sent, until ctx ends. The flag marks
+// a read that a write of the same key follows at once: see writeGaps.
+func (r *Runner) operations(ctx context.Context, i int, s *seat) iter.Seq2[Op, bool] {
+	return func(yield func(Op, bool) bool) {
+		for {
+			op, turn, ok := r.next(ctx, i, *s)
+			if ok && r.readsFirst(s.of(op).node, op) {
+				read := Op{F: history.Read, Key: op.Key, Model: op.Model, Size: op.Size}
+				ok = yield(read, true) && r.connect(ctx, *s, op, turn)
+			}
+			if !ok || !yield(op, false) {
+				return
+			}
+		}
+	}
+}
+
 // next waits until client i may send, and returns its operation. ok is false if ctx has ended.
-func (r *Runner) next(ctx context.Context, i int, s seat) (op Op, ok bool) {
+func (r *Runner) next(ctx context.Context, i int, s seat) (op Op, turn *pace, ok bool) {
 	for r.closed(s) && ctx.Err() == nil {
 		clock.Sleep(ctx, firstPause)
 	}
 	if r.watches(i) {
-		return r.nextWatch(ctx, i, s)
+		op, ok = r.nextWatch(ctx, i, s)
+	} else if turn = r.turn(ctx); turn != nil {
+		op = r.draw()
+		ok = r.connect(ctx, s, op, turn)
 	}
-	turn := r.turn(ctx)
-	if turn == nil {
-		return op, false
-	}
-	op = r.draw()
+	return op, turn, ok
+}
+
+// connect prepares the client for an operation, which then begins. It is false if ctx has ended.
+func (r *Runner) connect(ctx context.Context, s seat, op Op, turn *pace) bool {
 	Prepare(ctx, s.of(op).Client)
-	return op, r.begin(ctx, turn)
+	return r.begin(ctx, turn)
+}
+
+// readsFirst never adds a read to a mix without reads: the system may promise nothing about them.
+func (r *Runner) readsFirst(node string, op Op) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.gaps.mayHideLoss(node, op) && slices.Contains(r.Generator.Kinds(), history.Read)
 }
 
 // first is the seat that Open has connected, or a new one.
@@ -240,6 +271,7 @@ func (r *Runner) operation(at *connection, p history.Process, op Op) (Answer, er
 	if _, retries := client.(*retrier); !retries && r.Closed != nil && r.Closed(at.node) { // while it waited for its turn
 		client = closedNode{}
 	}
+	began := time.Now()
 	a, err := Do(r.Recorder, client, p, at.node, op, r.Timeout)
 	if err != nil {
 		return a, err
@@ -247,6 +279,7 @@ func (r *Runner) operation(at *connection, p history.Process, op Op) (Answer, er
 	r.mu.Lock()
 	r.Generator.Done(op, a)
 	r.noteWrite(op, a)
+	r.gaps.note(at.node, op, a, time.Since(began))
 	r.mu.Unlock()
 	return a, nil
 }
