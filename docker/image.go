@@ -14,11 +14,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
 	"github.com/moby/patternmatcher"
 	"github.com/moby/patternmatcher/ignorefile"
+	"golang.org/x/sync/semaphore"
 
 	"schism/cluster"
 	"schism/internal/pending"
@@ -164,6 +166,11 @@ func (r *Runtime) ensureImage(
 	if err != nil {
 		return "", err
 	}
+	unlock, err := lockImage(ctx, name)
+	if err != nil {
+		return "", fmt.Errorf("cannot build image %s: %w", name, err)
+	}
+	defer unlock()
 	_, err = r.engine.ImageInspect(ctx, name)
 	if err == nil {
 		return name, nil
@@ -186,6 +193,21 @@ func (r *Runtime) ensureImage(
 	}
 	log("image %s built in %.1f s", name, time.Since(began).Seconds())
 	return name, nil
+}
+
+var imageLocks sync.Map // a semaphore for each name
+
+// lockImage lets one run at a time build an image. Runs side by side mostly need the same image,
+// and the engine would install its packages for each of them.
+func lockImage(ctx context.Context, name string) (unlock func(), err error) {
+	entry, _ := imageLocks.LoadOrStore(name, semaphore.NewWeighted(1))
+	lock := entry.(*semaphore.Weighted)
+	if !lock.TryAcquire(1) {
+		ctx, done := pending.For(ctx, "the build of the image "+name)
+		defer done()
+		err = lock.Acquire(ctx, 1)
+	}
+	return func() { lock.Release(1) }, err
 }
 
 // imageOf finds the image of a program, or makes one for a binary.

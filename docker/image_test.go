@@ -124,8 +124,13 @@ func TestEnsureImage_BuiltOnce(t *testing.T) {
 	}
 	files := []file{{path: "/Dockerfile", data: []byte("FROM " + base + "\nCOPY more /more\n")},
 		{path: "/more", data: stamp}}
+	beside := make(chan error) // another run needs the same image meanwhile
+	go func() {
+		_, err := r.ensureImage(t.Context(), "schism/test", files, log)
+		beside <- err
+	}()
 	built, err := r.ensureImage(t.Context(), "schism/test", files, log)
-	if err != nil {
+	if err = errors.Join(err, <-beside); err != nil {
 		t.Fatal(err)
 	}
 	if again, err := r.ensureImage(t.Context(), "schism/test", files, log); err != nil || again != built {
