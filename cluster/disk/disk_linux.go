@@ -51,6 +51,7 @@ type Disk struct {
 	mu      sync.Mutex
 	changes []change          // of names and attributes since the last fsync, oldest first
 	dirty   map[uint64]*edits // contents since the last fsync, by inode
+	forgot  bool              // a failed fsync has dropped edits
 	broken  error             // why saved is not what it should be
 
 	calls    calls
@@ -132,7 +133,7 @@ func (d *Disk) Files() string { return FilesOf(filepath.Dir(d.live)) }
 func (d *Disk) Save() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.changes, d.dirty, d.broken = nil, map[uint64]*edits{}, nil
+	d.changes, d.dirty, d.forgot, d.broken = nil, map[uint64]*edits{}, false, nil
 	return replace(d.saved, d.live)
 }
 
@@ -141,7 +142,7 @@ func (d *Disk) mount() (err error) {
 	if err != nil {
 		return err
 	}
-	d.changes, d.dirty = nil, map[uint64]*edits{}
+	d.changes, d.dirty, d.forgot = nil, map[uint64]*edits{}, false
 	unchanged := time.Hour // only this process changes the files
 	if asRoot {
 		// The kernel ends the mount when the last process with its connection is gone. A node that
@@ -227,9 +228,10 @@ func (d *Disk) Close() error {
 
 // loss is what a power loss destroys.
 type loss struct {
-	files []string // the files whose content has changed since their last fsync
-	bytes int64    // size of these changes
-	names int      // number of changes of names since the last fsync
+	files  []string // the files whose content has changed since their last fsync
+	bytes  int64    // size of these changes
+	names  int      // number of changes of names since the last fsync
+	forgot bool     // a failed fsync has dropped edits
 }
 
 func (l loss) String() string {
@@ -239,6 +241,9 @@ func (l loss) String() string {
 	}
 	if l.names > 0 {
 		parts = append(parts, fmt.Sprintf("changes of names (%d)", l.names))
+	}
+	if l.forgot {
+		parts = append(parts, "the data of a failed fsync, unless it was written again")
 	}
 	if len(parts) == 0 {
 		return "nothing"
@@ -302,7 +307,7 @@ func (d *Disk) proveLoss() error {
 func (d *Disk) unsaved() (string, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	lost := loss{names: len(d.changes)}
+	lost := loss{names: len(d.changes), forgot: d.forgot}
 	err := filepath.WalkDir(d.live, func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err

@@ -428,7 +428,10 @@ func TestFail_Fsync(t *testing.T) {
 			}
 			d.Fail(cluster.DiskFault{})
 			must(t, f.Sync(), f.Close())
-			losePower(t, d)
+			lost, err := d.Change(cluster.DiskChange{Do: cluster.LosePower})
+			if err != nil || strings.Contains(lost, "failed fsync") == c.stays {
+				t.Errorf("the proof says %q (%v)", lost, err)
+			}
 			got, err := os.ReadFile(path)
 			if stays := string(got) != "old"; err != nil || stays != c.stays {
 				t.Errorf("the write has stayed: %t, want %t (%v)", stays, c.stays, err)

@@ -52,6 +52,7 @@ func (d *Disk) sync(ctx context.Context, n *node, f fusefs.FileHandle) syscall.E
 		defer d.mu.Unlock()
 		if ino := n.StableAttr().Ino; d.dirty[ino] != nil && !d.dirty[ino].direct {
 			delete(d.dirty, ino)
+			d.forgot = true
 		}
 	}
 	return errno

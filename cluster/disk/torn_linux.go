@@ -50,7 +50,7 @@ func (d *Disk) tear(seed uint64) (lost string, err error) {
 		return dirty.copyPart(copied, file, part)
 	})
 	if len(torn) == 0 {
-		return loss{}.String(), err
+		return loss{forgot: d.forgot}.String(), err
 	}
 	return firstFiles(torn), err
 }
