@@ -43,7 +43,13 @@ func (p Plan) uncovered(h *history.History) (all []string) {
 	say(!strict && stale && model.Name == history.ModelSet, "an add that took effect twice. A set hides it.")
 	say(strict && !states && len(h.FinalReads) > 0, "what the followers hold at the end. Add the check final-reads.")
 	say(strict && model.Name == history.ModelBroker, "messages that come twice, out of order, or only at some nodes.")
+	say(strict && slices.ContainsFunc(h.Operations, mayHaveDequeued),
+		"the loss of one message for each dequeue without an answer, which may have taken that message.")
 	say(h.FinalLooks != nil && h.FinalLooks.Keys == 0 && len(h.Operations) > 0,
 		"data that was lost at the end. The workload has no final reads.")
 	return all
+}
+
+func mayHaveDequeued(op history.Operation) bool {
+	return op.F == history.Dequeue && op.Outcome == history.Info
 }
