@@ -86,6 +86,23 @@ func TestKnown_Avoided(t *testing.T) {
 	}
 }
 
+// Many findings that need a kill must not keep all runs from a further bug that needs a kill too.
+func TestAvoided_ManyFindings(t *testing.T) {
+	h := &hunt{Space: surveyed(t, store), state: &State{Verdicts: map[string]int{"invalid": 6}}}
+	for n := range 6 {
+		h.state.Findings = append(h.state.Findings, &Finding{Runs: []int{n}, Needs: causes.Effects("kill")})
+	}
+	random, kept := rand.New(rand.NewPCG(1, 1)), 0
+	for range 300 {
+		if !slices.Contains(h.avoided(random), "kill") {
+			kept++
+		}
+	}
+	if kept < 70 || kept > 130 {
+		t.Errorf("%d of 300 runs may have a kill, want a third", kept)
+	}
+}
+
 // A finding that has not shrunk is surely new only if it lacks a fault of each known one, or is
 // another crash.
 func TestKnown_OtherAnomaly(t *testing.T) {

@@ -162,7 +162,8 @@ func (l *experience) seldomUsed() []string {
 }
 
 // avoided returns kinds of faults without which known findings do not show. The more runs a finding
-// takes, the more often it is avoided. But a third of the runs keep its faults for other causes.
+// takes, the more often it is avoided. But a third of the runs keep a fault for other causes,
+// however many findings need it.
 //
 // A finding of an earlier hunt gets that third only in the first half. A later run with its faults
 // and another anomaly would have no time to shrink, so the hunt could not say whether it is new.
@@ -171,20 +172,18 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 	for _, n := range h.state.Verdicts {
 		runs += n
 	}
-	found := h.state.causes()
+	found, kept := h.state.causes(), make(map[string]bool)
+	for _, kind := range nemesis.KindNames() {
+		kept[kind] = random.IntN(3) == 0
+	}
 	for _, i := range random.Perm(len(h.state.Findings)) {
 		f := h.state.Findings[i]
 		needs := found.LikelyNeeds(i) // settings vary anyway
 		if len(needs) == 0 && f.Again > 0 {
 			needs = causes.OfFaults(causes.Essential(f.Has))
 		}
-		often := 2.0 / 3
-		if f.Known == "" {
-			often = min(often, 4*float64(len(f.Runs)+f.Again)/float64(runs))
-		} else if !h.state.lasts(h.state.For / 2) {
-			often = 1
-		}
-		if len(needs) == 0 || random.Float64() >= often {
+		share := float64(len(f.Runs)+f.Again) / float64(runs)
+		if len(needs) == 0 || f.Known == "" && random.Float64() >= 6*share {
 			continue
 		}
 		need := needs[random.IntN(len(needs))]
@@ -192,6 +191,9 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 			if kind.Form.Text != "" && kind.Traits.Includes != "" && slices.Contains(needs, kind.Name) {
 				need = kind.Name
 			}
+		}
+		if kept[need] && (f.Known == "" || h.state.lasts(h.state.For/2)) {
+			continue
 		}
 		more := append(slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
 			// A disk error is like a broken disk, which includes a kill: it proves little without a restart.
