@@ -1,5 +1,6 @@
 # The leader gets a write and reads right after it is cut off, before it can notice that. It shows a
 # leader that counts old answers, or itself alone, as a majority.
+weight: 2
 needs: [elections]
 set: {workload: {name: register, mix: {read: 1, write: 1}}}
 times: 3

@@ -1,5 +1,6 @@
 # Data between the leader and followers is held back until newer data has passed it, and
 # arrives when the leader fails. It shows a late request or answer that undoes newer ones.
+weight: 2
 needs: [elections]
 set: {workload: {name: register, mix: {read: 1, write: 2}, write-once: 20%}}
 times: 3

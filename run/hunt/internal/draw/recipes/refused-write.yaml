@@ -1,5 +1,6 @@
 # A write or an fsync fails once under load, the leader fails, and later all nodes restart. It shows
 # entries that a node keeps in memory or acknowledges, although its disk has refused them.
+weight: 2
 needs: [elections]
 set: {workload: {name: register, mix: {read: 1, write: 2}, write-once: 20%}}
 times: 4

@@ -1,6 +1,5 @@
 # Busy nodes shut down gracefully. It shows wrong answers to the requests in flight, and a state
 # that is saved before the last write has ended.
-weight: 2
 set: {workload: {write-once: 10%}}
 times: 6
 steps:
