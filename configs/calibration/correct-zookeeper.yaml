@@ -1,4 +1,4 @@
-# For `schism hunt correct-zookeeper --variant control`, which must find nothing. ZooKeeper's reads
+# For `schism hunt correct-zookeeper --variant hunt`, which must find nothing. ZooKeeper's reads
 # may be stale, so the client writes before each one. It needs Python's kazoo.
 #
 # With its default settings, ZooKeeper does not survive a power loss soon after its first start: it
@@ -9,6 +9,9 @@
 # new-epoch is its control. No setting avoids it, so the hunt needs `--ignore crashed-node`.
 #
 # It also needs `--without short-writes`: ZooKeeper appends behind half a record, and loses writes.
+#
+# A follower that catches up from the leader's log saves the new epoch too early, which can lose
+# writes: https://github.com/apache/zookeeper/pull/2028. In the variant hunt, it always gets a snapshot.
 name: correct-zookeeper
 description: ZooKeeper with a write before each read, from which a hunt starts.
 cluster:
@@ -41,6 +44,8 @@ variants:
     expect: {verdict: invalid, anomalies: [crashed-node]}
   control:
     cluster: {env: {JAVA_TOOL_OPTIONS: -Dzookeeper.snapshot.trust.empty=true}}
+  hunt:
+    cluster: {env: {JAVA_TOOL_OPTIONS: -Dzookeeper.snapshot.trust.empty=true -Dzookeeper.forceSnapshotSync=true}}
   stale-epoch:
     cluster: {env: {JAVA_TOOL_OPTIONS: -Dzookeeper.forceSnapshotSync=true}} # as for a node that is far behind
     nemesis:
