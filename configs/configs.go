@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-//go:embed calibration clients etcd findings mariadb nats own postgres promises raft redis zoo
+//go:embed calibration clients etcd all:findings mariadb nats own postgres promises raft redis zoo
 var files embed.FS
 
 // Read returns a file by its path in the repository: "configs/raft/lost-write.yaml".
@@ -81,14 +81,15 @@ func Find(name string) []Scenario {
 }
 
 // Beside returns the paths of the files that a scenario uses, such as its client program: those
-// files and folders beside it that its text names.
+// files and folders beside it that its text names. The folder _NAME has the Go source of the
+// program NAME.
 func (s Scenario) Beside() []string {
 	var all []string
 	text, _ := Read(s.Path) // it is embedded
 	folder := path.Dir(strings.TrimPrefix(s.Path, root))
 	entries, _ := fs.ReadDir(files, folder)
 	for _, e := range entries {
-		if path.Ext(e.Name()) != ".yaml" && strings.Contains(string(text), e.Name()) {
+		if path.Ext(e.Name()) != ".yaml" && strings.Contains(string(text), strings.TrimPrefix(e.Name(), "_")) {
 			for _, file := range below(path.Join(folder, e.Name())) {
 				all = append(all, root+file)
 			}

@@ -38,6 +38,9 @@ func scenarioText(name string) (file string, text []byte, err error) {
 	if err != nil {
 		return "", nil, err
 	}
+	if err := compileServer(s); err != nil {
+		return "", nil, err
+	}
 	return content(s)
 }
 
@@ -57,7 +60,7 @@ func loadSuite(names []string, set ...string) ([]*suite.Entry, error) {
 		}
 		for _, s := range found {
 			entries, err := loadBuiltin(s, set...)
-			all, errs = append(all, entries...), append(errs, err)
+			all, errs = append(all, entries...), append(errs, err, compileServer(s))
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -181,7 +184,11 @@ func writeExample(out io.Writer, name, dir string, force bool) error {
 		fmt.Fprintf(out, "wrote %s: %s\n", filepath.Join(dir, f.name), f.about)
 	}
 	use := filepath.Join(dir, files[0].name) + variantFlag(s)
-	fmt.Fprintf(out, "\nnext:\n  schism plan %s\n  schism run %s\n", use, use)
+	fmt.Fprintln(out, "\nnext:")
+	if server := serverOf(s); server != "" {
+		fmt.Fprintln(out, "  go", strings.Join(buildArguments(dir, server), " "))
+	}
+	fmt.Fprintf(out, "  schism plan %s\n  schism run %s\n", use, use)
 	return nil
 }
 
@@ -201,7 +208,7 @@ func exampleFiles(s configs.Scenario) ([]starterFile, error) {
 		if err != nil {
 			return nil, err
 		}
-		files = append(files, starterFile{name, "it uses this file", content})
+		files = append(files, starterFile{moduleFile(name), "the scenario uses this file", content})
 	}
 	return files, nil
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"path"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"schism/configs"
@@ -42,10 +43,11 @@ func TestBuiltin(t *testing.T) {
 // TestExampleFiles checks that a scenario brings the files that it uses, and no others.
 func TestExampleFiles(t *testing.T) {
 	for name, want := range map[string][]string{
-		"lost-write":        {"lost-write.yaml"},
-		"redis-lock":        {"redis-lock.yaml"},
-		"stale-read-python": {"stale-read-python.yaml", "client.py"},
-		"configs/own/image": {"image.yaml", filepath.Join("etcd", "Dockerfile")},
+		"lost-write":         {"lost-write.yaml"},
+		"redis-lock":         {"redis-lock.yaml"},
+		"stale-read-python":  {"stale-read-python.yaml", "client.py"},
+		"configs/own/image":  {"image.yaml", filepath.Join("etcd", "Dockerfile")},
+		"seaweed-half-entry": {"seaweed-half-entry.yaml", "_kv/main.go", "_kv/go.mod", "_kv/go.sum"},
 	} {
 		s, err := builtin(name)
 		if err != nil {
@@ -66,6 +68,25 @@ func TestExampleFiles(t *testing.T) {
 		}
 		if len(got) != len(want) {
 			t.Errorf("%s brings %v, want %v", name, got, want)
+		}
+	}
+}
+
+// Only a scenario with a server needs Go, and the list of findings compiles nothing.
+func TestBuiltin_WithoutGo(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("PATH", "")
+	if _, err := findingsListed(); err != nil {
+		t.Error(err)
+	}
+	if _, err := loadScenario("dqlite-twice", "anomaly"); err != nil {
+		t.Error(err)
+	}
+	_, alone := loadScenario("pogreb-gap", "anomaly")
+	_, inSuite := loadSuite([]string{"pogreb-gap"})
+	for _, err := range []error{alone, inSuite} {
+		if err == nil || !strings.Contains(err.Error(), "the server of pogreb-gap, which needs Go") {
+			t.Errorf("the error is %v", err)
 		}
 	}
 }

@@ -46,11 +46,15 @@ func findingsListed() (string, error) {
 		if len(anomalies) == 0 { // any of these shows it
 			anomalies = s.Expect.Allow
 		}
+		needs := s.Cluster.Runtime
+		if serverOf(configs.Find(name)[0]) != "" {
+			needs = "Go"
+		}
 		entries = append(entries, described(name, [][2]string{
 			{"finding", s.Description},
 			{"system", s.Cluster.Name()},
 			{"anomaly", strings.Join(anomalies, ", ")},
-			{"needs", s.Cluster.Runtime},
+			{"needs", needs},
 			{"takes", fmt.Sprintf("at least %v with its control", suite.Length(variants, 1).Round(time.Second))},
 			{"source", s.Source},
 		}))
@@ -90,6 +94,9 @@ The exit status is that of "schism suite": 0 if all runs are as expected.`,
 						strictyaml.DidYouMean(name, known))
 				}
 				variants, err := loadFinding(name, f.set...)
+				if err == nil {
+					err = compileServer(configs.Find(name)[0])
+				}
 				if err != nil {
 					return err
 				}

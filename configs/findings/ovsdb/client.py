@@ -56,7 +56,9 @@ def do(db: socket.socket, f: str, key: str, value: Any) -> Json:
         run(drop)
     else:
         rows = [{"v": r["v"]} for r in run({"op": "select", **row})["rows"]]
-        found = int(rows[0]["v"]) if rows else None
+        found = rows[0]["v"] if rows else None
+        if found and found[0].isdigit():  # otherwise it is the name of an ask
+            found = int(found)
         if f == "read":
             return {"type": "ok", "value": found}
         if found != value[0]:

@@ -37,7 +37,7 @@ func (s *system) prepare(ctx context.Context, into string) error {
 		}
 	}
 	for name, p := range s.Programs {
-		path, err := p.provide(ctx, name, s.dir)
+		path, err := p.provide(ctx, name, into)
 		if err == nil {
 			err = os.Symlink(path, filepath.Join(into, name))
 		}

@@ -1,7 +1,8 @@
 name: embedded
 cluster:
   runtime: process
-  binary: ./buntdb
+  binary: ./kv
+  env: {STORE: buntdb}
   nodes: 1
   ports: [client]
   command: '{{.Data}} {{.Addr "client"}}'

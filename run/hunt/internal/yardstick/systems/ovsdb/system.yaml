@@ -7,6 +7,7 @@ bugs:
     signs:
       - {anomalies: [crashed-node], message: "(?i)segmentation fault|SIGSEGV", without: [any-disk]}
   twice:
+    finding: ovsdb-twice
     signs:
       - anomalies: [duplicate-apply, stale-read, non-linearizable]
         with: [any-network|pause]

@@ -1,24 +1,22 @@
-# The control trusts the log where there is no snapshot.
-name: first-snapshot
+# The power of a new ensemble fails. The variants differ in the setting snapshot.trust.empty.
+name: zookeeper-first-snapshot
 description: >-
   ZooKeeper 3.8.0 does not fsync its first snapshot, and refuses to start without one. So it does not
-  survive a power loss soon after its first start. An earlier hunt has found this bug.
+  survive a power loss soon after its first start. The control trusts the log where there is no
+  snapshot. The client needs Python's kazoo.
 source: https://zookeeper.apache.org/doc/r3.8.0/zookeeperAdmin.html
 cluster:
-  runtime: process
-  binary: java
+  runtime: docker
+  build: ./image
   name: ZooKeeper
+  version: 3.8.0
   nodes: 3
   ports: {client: 2181}
-  command: >-
-    -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1
-    -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
-    org.apache.zookeeper.server.quorum.QuorumPeerMain {{.Data}}/zoo.cfg
+  command: /etc/zoo.cfg
   files:
     myid: "{{.Number}}"
-    zoo.cfg: |
+    /etc/zoo.cfg: |
       dataDir={{.Data}}
-      clientPortAddress={{.Host}}
       clientPort=2181
       maxClientCnxns=0
       admin.enableServer=false

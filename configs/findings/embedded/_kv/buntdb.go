@@ -1,5 +1,3 @@
-//go:build !badger && !pogreb
-
 package main
 
 import (
@@ -11,7 +9,7 @@ import (
 
 type bunt struct{ *buntdb.DB }
 
-func open(dir string) (store, error) {
+func openBuntDB(dir string) (store, error) {
 	db, err := buntdb.Open(filepath.Join(dir, "db"))
 	if err != nil {
 		return nil, err

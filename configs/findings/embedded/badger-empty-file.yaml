@@ -1,3 +1,4 @@
+# The store is killed while it starts: after it creates a file, or before.
 name: badger-empty-file
 description: >-
   Badger 4.9.6 fails to open once if it was killed right after it had created the file of a
@@ -5,7 +6,10 @@ description: >-
 source: https://github.com/dgraph-io/badger/issues/2207
 cluster:
   runtime: process
-  binary: ./badger
+  binary: ./kv
+  name: Badger
+  version: 4.9.6
+  env: {STORE: badger}
   nodes: 1
   ports: [client]
   command: '{{.Data}} {{.Addr "client"}}'

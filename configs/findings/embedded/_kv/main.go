@@ -1,4 +1,4 @@
-// Command kv serves an embedded store over HTTP: kv FOLDER ADDRESS. A build tag chooses the store.
+// Command kv serves an embedded store over HTTP: STORE=NAME kv FOLDER ADDRESS.
 package main
 
 import (
@@ -20,7 +20,17 @@ type store interface {
 	Close() error
 }
 
+var stores = map[string]func(dir string) (store, error){
+	"badger": openBadger,
+	"buntdb": openBuntDB,
+	"pogreb": openPogreb,
+}
+
 func main() {
+	open := stores[os.Getenv("STORE")]
+	if open == nil || len(os.Args) != 3 {
+		log.Fatal("usage: STORE=badger|buntdb|pogreb kv FOLDER ADDRESS")
+	}
 	db, err := open(os.Args[1])
 	if err != nil {
 		log.Fatal(err)

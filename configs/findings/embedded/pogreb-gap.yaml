@@ -1,3 +1,4 @@
+# The power fails eight times during a write. The variants differ in whether some pages survive.
 name: pogreb-gap
 description: >-
   Pogreb 0.10.2 cuts half a record off its log, but then appends at the old end of the file. The
@@ -5,7 +6,10 @@ description: >-
 source: https://github.com/akrylysov/pogreb/blob/v0.10.2/recovery.go
 cluster:
   runtime: process
-  binary: ./pogreb
+  binary: ./kv
+  name: Pogreb
+  version: 0.10.2
+  env: {STORE: pogreb}
   nodes: 1
   ports: [client]
   command: '{{.Data}} {{.Addr "client"}}'

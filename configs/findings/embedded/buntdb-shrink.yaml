@@ -1,3 +1,4 @@
+# The power fails eight times. The variants differ in a compaction before each failure.
 name: buntdb-shrink
 description: >-
   BuntDB 1.3.2 can lose all its keys in a power loss, even with SyncPolicy Always. Shrink renames a
@@ -5,7 +6,10 @@ description: >-
 source: https://github.com/tidwall/buntdb/blob/v1.3.2/buntdb.go
 cluster:
   runtime: process
-  binary: ./buntdb
+  binary: ./kv
+  name: BuntDB
+  version: 1.3.2
+  env: {STORE: buntdb}
   nodes: 1
   ports: [client]
   command: '{{.Data}} {{.Addr "client"}}'

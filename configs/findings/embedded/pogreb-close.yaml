@@ -1,3 +1,4 @@
+# The power fails eight times. The variants differ in a shutdown before each failure.
 name: pogreb-close
 description: >-
   Close of Pogreb 0.10.2 removes the lock file, which marks the index as complete, but does not
@@ -5,7 +6,10 @@ description: >-
 source: https://github.com/akrylysov/pogreb/blob/v0.10.2/db.go
 cluster:
   runtime: process
-  binary: ./pogreb
+  binary: ./kv
+  name: Pogreb
+  version: 0.10.2
+  env: {STORE: pogreb}
   nodes: 1
   ports: [client]
   command: '{{.Data}} {{.Addr "client"}}'

@@ -1,5 +1,3 @@
-//go:build badger
-
 package main
 
 import (
@@ -10,7 +8,7 @@ import (
 
 type lsm struct{ *badger.DB }
 
-func open(dir string) (store, error) {
+func openBadger(dir string) (store, error) {
 	// Small files keep the copies of a node's data small.
 	db, err := badger.Open(badger.DefaultOptions(dir).WithSyncWrites(true).WithMemTableSize(8 << 20).
 		WithValueLogFileSize(16 << 20).WithValueThreshold(1 << 10))

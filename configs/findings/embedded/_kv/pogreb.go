@@ -1,12 +1,10 @@
-//go:build pogreb
-
 package main
 
 import "github.com/akrylysov/pogreb"
 
 type hashed struct{ *pogreb.DB }
 
-func open(dir string) (store, error) {
+func openPogreb(dir string) (store, error) {
 	db, err := pogreb.Open(dir, &pogreb.Options{BackgroundSyncInterval: -1}) // an fsync after each write
 	return hashed{db}, err
 }

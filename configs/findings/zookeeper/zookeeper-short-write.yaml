@@ -1,23 +1,22 @@
+# A write is cut short at all nodes, which restart later. The variants differ in a second error.
 name: zookeeper-short-write
 description: >-
   If a write to its log fails halfway, ZooKeeper 3.8.0 rejoins the ensemble, and writes the whole
   record again behind the half. The next start stops reading there, and loses all later writes. In
-  the control, the rest of the write succeeds.
+  the control, the rest of the write succeeds. The client needs Python's kazoo.
 source: https://github.com/apache/zookeeper/pull/2268 # another loss after a disk error
 cluster:
-  runtime: process
-  binary: java
+  runtime: docker
+  build: ./image
+  name: ZooKeeper
+  version: 3.8.0
   nodes: 3
   ports: {client: 2181}
-  command: >-
-    -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1
-    -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar
-    org.apache.zookeeper.server.quorum.QuorumPeerMain {{.Data}}/zoo.cfg
+  command: /etc/zoo.cfg
   files:
     myid: "{{.Number}}"
-    zoo.cfg: |
+    /etc/zoo.cfg: |
       dataDir={{.Data}}
-      clientPortAddress={{.Host}}
       clientPort=2181
       maxClientCnxns=0
       admin.enableServer=false

@@ -1,3 +1,4 @@
+# The power fails. The variants differ in a failed fsync before that.
 name: buntdb-fsync
 description: >-
   BuntDB 1.3.2 ignores the error of fsync, even with SyncPolicy Always, and acknowledges the write.
@@ -5,7 +6,10 @@ description: >-
 source: https://github.com/tidwall/buntdb/issues/122
 cluster:
   runtime: process
-  binary: ./buntdb
+  binary: ./kv
+  name: BuntDB
+  version: 1.3.2
+  env: {STORE: buntdb}
   nodes: 1
   ports: [client]
   command: '{{.Data}} {{.Addr "client"}}'
