@@ -31,7 +31,7 @@ var validVersion = lazy.Regexp(`^\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$`)
 func (v *Version) UnmarshalText(text []byte) error {
 	number := bytes.TrimPrefix(text, []byte("v"))
 	if !validVersion().Match(number) {
-		return fmt.Errorf("%q is no version such as 3.6.12", text)
+		return fmt.Errorf("%q is not a version such as 3.6.12", text)
 	}
 	*v = Version(number)
 	return nil

@@ -9,7 +9,7 @@
 // # The header
 //
 // layout is there if the nodes have different jobs, or if faults name services. Its spares are
-// nodes that are no members at the start. tested lists what the nodes ran.
+// nodes that are not members at the start. tested lists what the nodes ran.
 //
 //	"layout":{"clients_at":["p1"],"data_at":[["db1","db2","db3"]],"services":["etcd"]}
 //	"tested":[{"nodes":["n1"],"name":"etcd","digest":"sha256:…","version":"…"}]

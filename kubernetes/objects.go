@@ -99,7 +99,7 @@ func (p *pod) cannotStart() error {
 	}
 	c := p.status(role)
 	if w := c.State.Waiting; w != nil && strings.Contains(w.Reason, "Pull") && denied().MatchString(w.Message) {
-		return fmt.Errorf("pod %s cannot pull its image; for a private one, name a secret in "+
+		return fmt.Errorf("pod %s cannot pull its image; for a private image, name a secret in "+
 			"cluster.kubernetes.pull-secrets: %s", p.Metadata.Name, w.Message)
 	}
 	if t := c.LastState.Terminated; t != nil && t.Reason == "StartError" {

@@ -61,7 +61,7 @@ func (m *Moment) check(nodes []string, d *strictyaml.Document) {
 	case (m.Log == "") == (call == "") || m.Before != "" && m.After != "":
 		d.Errorf(example, []any{m}, "until needs exactly one of log, before and after")
 	case badLine != nil:
-		d.Errorf(`put a backslash before a sign that stands for itself, in single quotes: 'term \(new\)'`,
+		d.Errorf(`escape special characters with a backslash, in single quotes: 'term \(new\)'`,
 			[]any{&m.Log}, "log is a regular expression: %v", badLine)
 	case call == "" && m.Files != "":
 		d.Errorf(example, []any{&m.Files}, "files needs before or after")

@@ -147,7 +147,7 @@ func (s Schedule) checkNodesOf(names, nodes []string, d *strictyaml.Document) {
 		}
 		for _, selector := range again {
 			if n := chosen[selector.step()]; n > 1 && p.What.needsOne() {
-				d.Errorf("name one node", []any{selector}, "%s are %d nodes, but this step needs a single one", *selector, n)
+				d.Errorf("name one node", []any{selector}, "%s are %d nodes, but this step needs one node", *selector, n)
 			} else if n > 0 && count+others > len(nodes) {
 				d.Errorf("", []any{selector}, "%s are %d nodes, so the step needs more than the %d of the cluster", *selector, n,
 					len(nodes))

@@ -123,12 +123,12 @@ func TestNodesOf_Errors(t *testing.T) {
 		"- {at: 1s, sequence: [{kill: random(3), name: a}, {cut: 'nodes of a->random(3)'}]}": "nodes of a are 3 nodes, so " +
 			"the step needs more than the 5",
 		"- {at: 1s, sequence: [{kill: [n1, n2], name: a}, {ask: {f: read, key: x, at: nodes of a}}]}": "nodes of a are 2 " +
-			"nodes, but this step needs a single one",
-		"- {at: 1s, sequence: [{kill: [n1, n2], name: a}, {transfer: nodes of a}]}": "needs a single one",
+			"nodes, but this step needs one node",
+		"- {at: 1s, sequence: [{kill: [n1, n2], name: a}, {transfer: nodes of a}]}": "needs one node",
 		"- {at: 1s, sequence: [{kill: n1, name: a}, {kill: n2, name: a}]}":          "two steps have the name a",
 		"- {at: 1s, kill: n1, name: a b}":                                           `invalid name "a b"`,
-		"- {at: 1s, sequence: [{wait: 1s, name: a}]}":                               "a name stands beside a fault",
-		"- {at: 1s, ask: {f: read, key: x, at: n1}, name: a}": "a name stands beside a fault, or " +
+		"- {at: 1s, sequence: [{wait: 1s, name: a}]}":                               "a name belongs beside a fault",
+		"- {at: 1s, ask: {f: read, key: x, at: n1}, name: a}": "a name belongs beside a fault, or " +
 			"inside ask",
 	} {
 		_, err := parse(t, "nemesis:\n  "+text)

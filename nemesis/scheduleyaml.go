@@ -139,7 +139,7 @@ func (s *Step) checkFields(n *yaml.Node, had map[string]*yaml.Node, d *strictyam
 	switch {
 	case had["name"] != nil && s.Fault == nil && s.Until.moment == nil:
 		d.Fail(had["name"], "write {kill: leader, name: e}, or ask: {f: read, key: x, at: leader, name: e}",
-			"a name stands beside a fault, or inside ask, or beside a wait for a line or a call")
+			"a name belongs beside a fault, or inside ask, or beside a wait for a line or a call")
 	case had["at-once"] != nil && meanwhile == nil:
 		d.Fail(had["at-once"], "write it beside the fault whose steps must not wait", "at-once needs meanwhile")
 	case s.Ask != nil && (s.Fault != nil || len(had) > 0):

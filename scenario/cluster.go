@@ -138,7 +138,7 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 	case version.Key == nil:
 	case described && c.name == "": // it could be taken for the tag of an image
 		d.Fail(version.Key, "write name: beside it, or remove it", "the version of your own system selects nothing, and "+
-			"only stands beside its name in reports")
+			"is only a label in reports")
 	case described:
 		d.Value(asText(version.Value), &c.version)
 	default:

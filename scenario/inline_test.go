@@ -54,7 +54,7 @@ client:
 	}
 	for _, c := range []struct{ old, new, want string }{
 		{"ok: 204", "okay: 204", `a.yaml:8:54: unknown field "okay"`},
-		{".leader}", "leader}", `a.yaml:5:34: "leader" does not say where`},
+		{".leader}", "leader}", `a.yaml:5:34: "leader" does not select`},
 		{".leader}", ".leader, id: x}", "the id of several nodes is x"},
 		{".leader}", ".leader, port: admin}", `the nodes have no port "admin"`},
 		{"leader: {", "state: {", "a.yaml:5:10: state needs the commands leader and settled"},

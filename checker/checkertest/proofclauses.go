@@ -27,13 +27,13 @@ var proofs = sync.OnceValue(func() []clause {
 		{"no order that a single lock allows has these operations", nil, ""},
 		{"no order that a single lock allows has this operation", one, ""},
 		{"register <key> alone, without the others, allows no order of these operations", nil, ""},
-		{"no order of the operations can explain this one, whatever the others did", one, ""},
-		{"no order of the operations can explain this one, which contradicts itself", func(c claim) bool {
+		{"no order of the operations can explain this result, whatever the others did", one, ""},
+		{"no order of the operations can explain this result, which contradicts itself", func(c claim) bool {
 			from, _ := pair(c.f)
 			return failed(c.f) && from == c.v
 		}, ""},
-		{"no order of the operations can explain this one: no operation that may have taken effect by then wrote what it " +
-			"saw", func(c claim) bool { return c.unwritten(c.v) }, ""},
+		{"no order of the operations can explain this result: no operation that may have taken effect by then wrote " +
+			"what it saw", func(c claim) bool { return c.unwritten(c.v) }, ""},
 		{"no operation that may have taken effect wrote this value", neverWritten, ""},
 		{"no operation that may have taken effect added this element", neverWritten, ""},
 		{"no operation that may have taken effect appended this token", neverWritten, ""},
@@ -91,7 +91,7 @@ func rules() []string {
 		"an operation takes effect once at most",
 		"an operation takes effect once at most, however often its client sends it",
 		"nothing takes a token out of a list, and every node had caught up with the cluster",
-		"a token stands behind every token that was in the list before its append began",
+		"a token comes after every token that was in the list before its append began",
 		"a list only grows at its end, so that of two reads the shorter one shows the beginning of the longer one",
 		"a read must show every token that was in the list before it began",
 

@@ -73,7 +73,7 @@ func (f *Finding) anomaly(h *history.History, noun string) checker.Anomaly {
 	switch {
 	case a.Proof != "":
 	case len(a.Ops) == 1:
-		a.Proof = "no order of the operations can explain this one, whatever the others did."
+		a.Proof = "no order of the operations can explain this result, whatever the others did."
 	default:
 		a.Proof = fmt.Sprintf("these %d operations cannot be put in any order that a single %s allows, whatever the other "+
 			"operations did.", len(a.Ops), noun)

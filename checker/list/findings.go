@@ -53,7 +53,7 @@ func (k *key) dirty() []*finding {
 	for _, v := range k.views() {
 		if !v.isList {
 			f := k.newFinding(checker.DirtyRead, v.op)
-			f.Message = k.showRead(v) + ", which is no list"
+			f.Message = k.showRead(v) + ", which is not a list"
 			f.Proof = "no operation that may have taken effect makes this value."
 			return []*finding{f}
 		}

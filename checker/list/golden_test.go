@@ -154,7 +154,7 @@ func TestGolden(t *testing.T) {
 			history: `
 				2.000 c7 n1 read x
 				2.001 c7 ok 5`,
-			want: "dirty-read: Dirty read: client 7 read x = 5 from n1 at 2.000 s, which is no list.",
+			want: "dirty-read: Dirty read: client 7 read x = 5 from n1 at 2.000 s, which is not a list.",
 			ops:  "[0]",
 		},
 		{

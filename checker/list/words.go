@@ -110,7 +110,7 @@ func (k *key) wrongOrder(v *view, t, after int32) *finding {
 	f.Message = fmt.Sprintf("%s, with %s before %s, although %s, %s %s began", k.showRead(v, k.show(t), k.show(after)),
 		k.show(t), k.show(after), proofs.Witnessed(k.tokens[after].append, w),
 		checker.ShowGap(k.tokens[t].append.CallTime-w.ReturnTime, "before"), k.showAppend(t))
-	f.Proof = "a token stands behind every token that was in the list before its append began."
+	f.Proof = "a token comes after every token that was in the list before its append began."
 	return f
 }
 

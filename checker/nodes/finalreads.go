@@ -107,7 +107,7 @@ func (f *finalReads) judge(found []checker.Anomaly, doubts []string) (checker.Ve
 	case len(f.last) == 0:
 		return checker.Unknown, fmt.Sprintf("No node answered a final read: %s.", f.whySilent())
 	case !isMajority(f.h, f.last):
-		return checker.Unknown, fmt.Sprintf("Only %d of %d nodes answered a final read, which is no majority: %s.",
+		return checker.Unknown, fmt.Sprintf("Only %d of %d nodes answered a final read, which is not a majority: %s.",
 			len(f.last),
 			len(f.nodes), f.whySilent())
 	case len(alone) > 0:

@@ -30,12 +30,12 @@ func (f *finding) proof(operations int) string {
 func (f *finding) one() string {
 	switch f.kind {
 	case neverWritten:
-		return "no order of the operations can explain this one: no operation that may have taken effect by then wrote " +
+		return "no order of the operations can explain this result: no operation that may have taken effect by then wrote " +
 			"what it saw."
 	case casContradictsItself:
-		return "no order of the operations can explain this one, which contradicts itself."
+		return "no order of the operations can explain this result, which contradicts itself."
 	}
-	return "no order of the operations can explain this one, whatever the others did."
+	return "no order of the operations can explain this result, whatever the others did."
 }
 
 // list returns "the writes of 12 and 19, the cas from 19 to 20 and this read".

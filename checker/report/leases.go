@@ -45,7 +45,7 @@ func (c timeline) leaseSteps(s story) []step {
 		text := []fragment{{fmt.Sprintf("%s holds the region lease of epoch %d.", name(t.node), t.epoch), "strong"}}
 		for _, o := range c.regionLeases {
 			if o.node != t.node && o.from <= t.from && t.from < o.to {
-				text = append(text, fragment{fmt.Sprintf(" %s still believes it holds the one of epoch %d.", name(o.node),
+				text = append(text, fragment{fmt.Sprintf(" %s still believes it holds the lease of epoch %d.", name(o.node),
 					o.epoch), ""})
 			}
 		}

@@ -37,8 +37,8 @@ func TestLeaseSteps(t *testing.T) {
 		got = append(got, words.String())
 	}
 	want := []string{
-		"n4 holds the region lease of epoch 2. n1 still believes it holds the one of epoch 1.",
-		"n3 holds the region lease of epoch 3. n4 still believes it holds the one of epoch 2.",
+		"n4 holds the region lease of epoch 2. n1 still believes it holds the lease of epoch 1.",
+		"n3 holds the region lease of epoch 3. n4 still believes it holds the lease of epoch 2.",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("\ngot  %q\nwant %q", got, want)

@@ -111,7 +111,7 @@ func (c timeline) reason(s story) string {
 	focus := focusOf(s.ops)
 	if len(s.anomaly.Suspects) > 0 {
 		return "A client, a proxy or a node sent a write again because its answer was late, and the system applied " +
-			"it again. Look at how requests are repeated, and how the system recognizes a repeated one."
+			"it again. Look at how requests are repeated, and how the system recognizes a duplicate."
 	}
 	switch s.anomaly.Name {
 	case checker.StaleRead:

@@ -24,7 +24,7 @@ func (f *finding) message(key string) string {
 			proofs.Earlier(f.before, f.focus))
 	case f.missed:
 		return fmt.Sprintf("%s: client %v's cas did not find %s = %s%s, although that was its newest value, and "+
-			"no write of a newer one had begun.", title, f.focus.Process, checker.ShowKey(key), f.known,
+			"no write of a newer value had begun.", title, f.focus.Process, checker.ShowKey(key), f.known,
 			proofs.Call("at", f.focus))
 	}
 	switch f.name {
@@ -50,7 +50,7 @@ func (f *finding) later() string { return checker.ShowValue(f.proof[0].Input) }
 // reason says why no order of the versions explains the finding.
 func (f *finding) reason(key string) string {
 	if f.missed {
-		return "A cas that does not find the newest value of its session must have seen a newer one."
+		return "A cas that does not find the newest value of its session must have seen a newer value."
 	}
 	switch f.name {
 	case checker.DirtyRead:

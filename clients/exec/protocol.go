@@ -52,7 +52,7 @@ func decode(line []byte, id int64) (r reply, err error) {
 	if err := json.Unmarshal(line, &r); err != nil {
 		line = []byte(strictyaml.Mask(string(line)))
 		err = cmp.Or(json.Unmarshal(line, new(reply)), err) // it has the place in the masked line
-		return r, broke("it answered %s, which is no answer: %v", excerpt([]byte(history.Excerpt(line, err))), err)
+		return r, broke("it answered %s, which is not a valid answer: %v", excerpt([]byte(history.Excerpt(line, err))), err)
 	}
 	switch {
 	case r.ID == nil:

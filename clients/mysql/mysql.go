@@ -67,7 +67,7 @@ func (dialect) Objection(version, level string, writable bool) string {
 		variable = "@@tx_isolation"
 	}
 	query := "CASE WHEN " + variable + " <> '" + strings.ReplaceAll(level, " ", "-") + "' " +
-		"THEN CONCAT('the isolation level is ', " + variable + ", ': a proxy lost the one of the session') "
+		"THEN CONCAT('the isolation level is ', " + variable + ", ': a proxy lost the level of the session') "
 	if writable {
 		query += "WHEN CONCAT(@@read_only) NOT IN ('0', 'OFF') THEN 'the server is read-only' " // 'OFF': MariaDB 12
 	}

@@ -45,12 +45,12 @@ faults: "schism list recipes" shows them, and --recipes adds your own.
 
 If a run finds an anomaly, the hunt reproduces it and shrinks the failing scenario. The
 result is a small scenario for "schism run", and a control: the same without the cause.
-Meanwhile, it spends at least half of its time on the search for other causes.`,
+Meanwhile, the hunt keeps searching for other causes.`,
 		Example: `  schism hunt db.yaml --for 30m
   schism hunt db.yaml --recipes my-recipes --only my-cut,late-heir
   schism hunt db.yaml --shard 3/20 --known known --memory memory.json --out shards/3
   schism hunt db.yaml --workers 20 --context staging
-  schism hunt --resume store/hunt-db/2026-01-31T10-15-00`,
+  schism hunt --resume store/hunt-db/latest`,
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: scenarioFiles,
 		RunE:              func(cmd *cobra.Command, args []string) error { return f.run(cmd, args) },
@@ -70,7 +70,7 @@ Meanwhile, it spends at least half of its time on the search for other causes.`,
 	flags.StringSliceVar(&f.state.Only, "only", nil, "use only these recipes: comeback,torn-writes")
 	flags.StringVar(&f.recipes, "recipes", "", recipesUse)
 	flags.StringSliceVar(&f.state.With, "with", nil, "faults to add, which few systems promise to survive: corrupt")
-	flags.StringSliceVar(&f.state.Ignore, "ignore", nil, "anomalies that make no findings, such as stale-read")
+	flags.StringSliceVar(&f.state.Ignore, "ignore", nil, "anomalies that the hunt does not report, such as stale-read")
 	flags.IntVar(&f.options.Jobs, "jobs", 0,
 		"how many scenarios run at the same time (default: 1 to 12 per CPU with child processes, else 1 per CPU)")
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,

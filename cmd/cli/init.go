@@ -50,7 +50,7 @@ adapt. --client always writes one, in the given language.
 
 Given a compose file (default: the one in the current folder), the long-running services that
 hold data become the nodes. The other services run too, but get no faults. schism recognizes
-many databases and brokers by their images and commands. Given manifests of Kubernetes, it
+many databases and brokers by their images and commands. Given Kubernetes manifests, it
 chooses among the pods of their StatefulSets in the same way.
 
 Existing files are kept unless you add --force.`,

@@ -211,7 +211,7 @@ func (g *commandGuess) members() (found bool) {
 	}
 	nodes, meaning := ".Nodes", "all nodes; write .Peers for only the others"
 	if f.says(`\b(other|excluding|except|without)\b`) {
-		nodes, meaning = ".Peers", "the other nodes; write .Nodes to include this one"
+		nodes, meaning = ".Peers", "the other nodes; write .Nodes to include the node itself"
 	}
 	g.Clustered = true
 	g.add(f, f.with(fmt.Sprintf("{{list %s %q}}", nodes, format)), meaning)

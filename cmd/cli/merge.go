@@ -36,7 +36,7 @@ cut short, or had another scenario or binary.`,
 			return f.conclude(cmd, state, dir, err)
 		},
 	}
-	cmd.Flags().StringVar(&store, "store", "store", "the directory for hunts; this one gets a subdirectory")
+	cmd.Flags().StringVar(&store, "store", "store", "the directory for hunts; the merged hunt gets a subdirectory")
 	cmd.Flags().StringVar(&out, "out", "", huntOutUse)
 	f.add(cmd)
 	return cmd

@@ -43,10 +43,10 @@ func recordCommand() *cobra.Command {
 run is kept as an ordinary run directory, with a recording for "schism replay". DIR is
 the directory of a run, or the folder of a finding of a hunt.
 
-The anomaly is the one that --anomaly names, else the first one of DIR, else all that
-the scenario expects, else any.
+--anomaly names the anomaly to record. The default is the first anomaly of DIR, or all
+anomalies that the scenario expects. If it expects none, any anomaly counts.
 
-The nodes run as child processes inside the machine. It gets their programs with their
+The nodes run as child processes inside the machine, which gets their programs with their
 libraries and interpreters, and the files that commands and scripts name. It has no
 network and sees no other file. A run costs several times the processor time of child
 processes, so find and shrink a failure first. To provoke races, three runs in four
@@ -56,7 +56,7 @@ Recording needs QEMU and a Linux kernel: "schism doctor" prints how to get them.
 
 Exit status: 0 if a run is recorded, 2 if no run showed the anomaly, 3 after an error.`,
 		Example: `  schism record stale-read-local
-  schism record store/db/hunt/lost-write --runs 200
+  schism record store/hunt-db/latest/lost-write-1 --runs 200
   schism record db.yaml --with /usr/share/db --anomaly stale-read`,
 		Args:              cobra.ExactArgs(1),
 		ValidArgsFunction: scenarioFiles,

@@ -30,7 +30,7 @@ To see the store of another machine, forward the port: ssh -L 7878:localhost:787
 		RunE:    func(cmd *cobra.Command, _ []string) error { return serve(cmd, dir, port) },
 	}
 	cmd.Flags().StringVar(&dir, "store", "store", "the directory with the runs")
-	cmd.Flags().Uint16Var(&port, "port", 7878, "the port; 0 chooses a free one")
+	cmd.Flags().Uint16Var(&port, "port", 7878, "the port; 0 chooses a free port")
 	return cmd
 }
 

@@ -94,12 +94,13 @@ func TestDecode_HostileFiles(t *testing.T) {
 		bomb += name + ": &" + name + " [" + strings.TrimSuffix(strings.Repeat("*"+of+", ", 9), ", ") + "]\n"
 	}
 	for name, c := range map[string]struct{ text, want string }{
-		"an alias bomb":       {bomb, "f.yaml:2:8: YAML aliases such as *a are not supported (write the value itself)"},
-		"a second document":   {"name: a\n---\nname: b\n", "a second YAML document begins here"},
-		"nothing":             {"", "the file is empty"},
-		"only a comment":      {"# nothing\n", "the file is empty"},
-		"no mapping":          {"- a\n", "want fields, each as `name: value`, found a list"},
-		"a tab":               {"name: a\n\tcount: 1\n", "f.yaml:2:1: invalid YAML: a tab cannot stand here (write spaces"},
+		"an alias bomb":     {bomb, "f.yaml:2:8: YAML aliases such as *a are not supported (write the value itself)"},
+		"a second document": {"name: a\n---\nname: b\n", "a second YAML document begins here"},
+		"nothing":           {"", "the file is empty"},
+		"only a comment":    {"# nothing\n", "the file is empty"},
+		"no mapping":        {"- a\n", "want fields, each as `name: value`, found a list"},
+		"a tab": {"name: a\n\tcount: 1\n",
+			"f.yaml:2:1: invalid YAML: a tab is not allowed here (write spaces"},
 		"first line indented": {" name: a\ncount: 1\n", "did not find expected <document start> (check indentation"},
 		"not closed":          {"name: [a\n", "invalid YAML"},
 		"10^20":               {"count: 100000000000000000000\n", "f.yaml:1:8: 100000000000000000000 is out of range"},

@@ -75,7 +75,7 @@ func (d *Document) blameStray(data []byte, cause error) bool {
 			continue
 		}
 		n := sort.Search(len(lines), cured)
-		d.add(n, s.column(lines[n-1]), s.instead, "invalid YAML: "+s.name+" cannot stand here")
+		d.add(n, s.column(lines[n-1]), s.instead, "invalid YAML: "+s.name+" is not allowed here")
 		return true
 	}
 	return false

@@ -9,16 +9,16 @@ import (
 )
 
 func TestDecode_Strays(t *testing.T) {
-	const tab = "a tab cannot stand here (write spaces: YAML has no tabs before the first word of a line)"
+	const tab = "a tab is not allowed here (write spaces: YAML has no tabs before the first word of a line)"
 	for text, want := range map[string]string{
 		"in:\n\ton: true\n\twords: [x]\n":           "2:1: invalid YAML: " + tab,
 		"in:\n  on: true\n  \t\twords: [x]\n":       "3:3: invalid YAML: " + tab,
 		"in:\n  words:\n  -\tx: 1\n":                "3:4: invalid YAML: " + tab,
 		"name: |\n  if x {\n  \ty\n\t}\ncount: 1\n": "4:1: invalid YAML: " + tab,
-		"in:\n  on:\u00a0true\n  words: [x]\n":      "2:6: invalid YAML: a no-break space cannot stand here (write",
-		"in:\n  on： true\n  words: [x]\n":           "2:5: invalid YAML: a wide colon cannot stand here (write : and",
-		"name: a\nin:\n  words:\n  – x\n  - y\n":    "4:3: invalid YAML: a long dash cannot stand here (write -)",
-		"count: 1\nname: “a: b”\n":                  "2:7: invalid YAML: a typographic quote cannot stand here (write \")",
+		"in:\n  on:\u00a0true\n  words: [x]\n":      "2:6: invalid YAML: a no-break space is not allowed here (write",
+		"in:\n  on： true\n  words: [x]\n":           "2:5: invalid YAML: a wide colon is not allowed here (write : and",
+		"name: a\nin:\n  words:\n  – x\n  - y\n":    "4:3: invalid YAML: a long dash is not allowed here (write -)",
+		"count: 1\nname: “a: b”\n":                  "2:7: invalid YAML: a typographic quote is not allowed here (write \")",
 		"name: “a” and\u00a0b\nin: {on: true\n":     "1:1: invalid YAML: did not find expected ',' or '}'",
 		"name: “a” b\nin: {words: [x, 'y]}\n":       "2:1: invalid YAML: found unexpected end of stream",
 		"in:\n\u00a0\u00a0on: true\n":               `2:1: wrong name "\u00a0\u00a0on" (it begins with a no-break space: write an`,

@@ -198,7 +198,7 @@ func timestamp(f *form) (int64, error) {
 }
 
 const lowerCase = "json.Marshal leaves out fields that begin with a lower-case letter; " +
-	"let them begin with a capital one"
+	"let them begin with a capital letter"
 
 func (p *porcupineReader) input(f *form, call *event) error {
 	fields, err := fieldsOf(f, func(name string) string { return inputFields[name] })

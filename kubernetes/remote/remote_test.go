@@ -91,7 +91,7 @@ func TestSend_PullSecrets(t *testing.T) {
 	}
 	inOrder(t, calls(), `"data":{"a":"b"},"kind":"Secret","metadata":{"name":"registry","namespace":"schism-r"}`,
 		`"imagePullSecrets":[{"name":"registry"}]`)
-	if err := sendToShop(t, "shop/password"); err == nil || !strings.Contains(err.Error(), "no pull secret") {
+	if err := sendToShop(t, "shop/password"); err == nil || !strings.Contains(err.Error(), "not a pull secret") {
 		t.Errorf("another kind of secret: %v", err)
 	}
 }

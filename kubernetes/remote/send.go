@@ -87,7 +87,7 @@ func (k kubectl) copySecret(ctx context.Context, path, own string) error {
 		return fmt.Errorf("cannot read the pull secret %s: %w", path, err)
 	}
 	if !strings.HasPrefix(secret.Type, "kubernetes.io/docker") {
-		return fmt.Errorf("%s is no pull secret: its type is %s, want kubernetes.io/dockerconfigjson", path, secret.Type)
+		return fmt.Errorf("%s is not a pull secret: its type is %s, want kubernetes.io/dockerconfigjson", path, secret.Type)
 	}
 	_, err := k.add(ctx, object{"apiVersion": "v1", "kind": "Secret", "type": secret.Type, "data": secret.Data,
 		"metadata": object{"name": name, "namespace": own}})

@@ -29,7 +29,7 @@ func ParseShard(text string) (s Shard, err error) {
 	s.Index, _ = strconv.Atoi(strings.TrimSpace(index)) // 0 is refused
 	s.Of, _ = strconv.Atoi(strings.TrimSpace(of))
 	if s.Index--; s.Index < 0 || s.Index >= s.Of || s.Of > most {
-		return s, fmt.Errorf("%q is no shard: write 3/20 for the third of twenty, from 1 and with at most %d", text, most)
+		return s, fmt.Errorf("%q is not a shard: write 3/20 for the third of twenty, from 1 and with at most %d", text, most)
 	}
 	return s, nil
 }

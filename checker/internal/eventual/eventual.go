@@ -19,7 +19,7 @@ func Check(l checker.Limits, sets bool) checker.Checker {
 	return engine.Promise{
 		Limits: l, Title: "eventual", Kept: "the final reads agree, and have every acknowledged add",
 		Judge: func(k *checker.Key) ([]*engine.Finding, string) { return judge(k, sets) },
-		Tests: isFinal, Untested: "No final read succeeded. In a history of Jepsen, such a read has :final? true.",
+		Tests: isFinal, Untested: "No final read succeeded. In a Jepsen history, final reads have :final? true.",
 	}
 }
 

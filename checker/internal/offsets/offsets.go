@@ -335,7 +335,7 @@ func (s *stream) checkFinal(reads []*history.Operation) error {
 		end := last[node]
 		if r := s.knownFrom(reached[node], end.Operation); r != nil && end.placed && len(end.records) == 0 {
 			shown := r.witness()
-			s.found.Add(checker.LostWrite, "after all faults, a consumer waited for this record in vain.", func() string {
+			s.found.Add(checker.LostWrite, "after all faults, a consumer waited, but never got this record.", func() string {
 				return s.show(r.Record, shown) + ", but at the end " + engine.ShowAt(end.Operation) + " got nothing"
 			}, end.Operation, shown)
 		}

@@ -18,7 +18,7 @@ import (
 // If only one value is possible, checkMisses returns a copy of ops in which the cas has found it.
 // It does not try the combinations of several possible values.
 func (r *register) checkMisses(ops []*history.Operation, sessions []edge) (inferred []*history.Operation) {
-	const proof = "a cas that does not find the newest value of its client must have seen a newer one."
+	const proof = "a cas that does not find the newest value of its client must have seen a newer value."
 	older := make(map[*version][]*version)
 	for _, e := range sessions {
 		older[e.to] = append(older[e.to], e.from)
@@ -63,7 +63,7 @@ func (r *register) checkMisses(ops []*history.Operation, sessions []edge) (infer
 			}
 			r.found.Add(name, proof, func() string {
 				return fmt.Sprintf("%s did not find %s, although that was the newest value of this client, and no write of a "+
-					"newer one had begun", engine.ShowAt(o), checker.ShowValue(expected))
+					"newer value had begun", engine.ShowAt(o), checker.ShowValue(expected))
 			}, o, at.by)
 			return nil
 		case only:

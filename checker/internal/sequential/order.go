@@ -156,7 +156,7 @@ func (r *register) report(cycle []edge) {
 		}
 	}
 	if slices.ContainsFunc(cycle, func(e edge) bool { return e.from.chain == nil || e.from.chain.late.place > 0 }) {
-		reasons = append(reasons, "a cas puts its value right after the one that it expected")
+		reasons = append(reasons, "a cas puts its value right after the value that it expected")
 	}
 	name, message := checker.NonLinearizable, engine.ShowAt(focus.second)+" fits no order of the writes"
 	if focus.session {

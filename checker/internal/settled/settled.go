@@ -210,7 +210,7 @@ func (k *key) judgeLast(ended, rows bool) (found engine.Findings) {
 			gone = slices.DeleteFunc(gone, func(w step) bool { return there[history.Text(w.value)] })
 		default:
 			w := gone[at]
-			found.Add(checker.LostWrite, "nothing removes an element, and no later read showed this one.", func() string {
+			found.Add(checker.LostWrite, "nothing removes an element, and no later read showed this element.", func() string {
 				return fmt.Sprintf("%s was acknowledged, and %s, but then %s, without %s", engine.ShowAt(w.op), k.showRead(r),
 					k.showRead(end), checker.ShowValue(w.value))
 			}, end.op, w.op, r.op)

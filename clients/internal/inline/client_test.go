@@ -195,7 +195,7 @@ func TestClient_Escapes(t *testing.T) {
 		}
 	}
 	c := dial(t, `write: {send: "PUT {{.Key}} {{.Value}}", ok: OK}`, "127.0.0.1:1")
-	expect(t, c, op, `fail not sent: "a/b c\"&" can only stand in a line between double quotes`)
+	expect(t, c, op, `fail not sent: "a/b c\"&" needs double quotes around it in a line`)
 	padded := write
 	padded.Size = 5
 	c = dial(t, `write: {send: "PUT {{.Key}} {{.Value}}", ok: OK}`, serveLines(t, func(line string, conn net.Conn) bool {

@@ -89,7 +89,7 @@ func (o *Offer) check(views []cluster.View, doc *strictyaml.Document) {
 		o.Lookup.check(views, doc, o)
 	}
 	if _, err := regexp.Compile(o.Log); err != nil {
-		doc.Errorf("put a backslash before a sign that stands for itself", []any{&o.Log, o},
+		doc.Errorf("escape special characters with a backslash", []any{&o.Log, o},
 			"log is a regular expression: %v", err)
 	}
 }

@@ -254,7 +254,7 @@ func (s *State) Ask(ctx context.Context, n cluster.Node) (map[string]history.Val
 			state[key], ok = known.list(v)
 		}
 		if !ok {
-			return nil, r.errorf("the entry %s has no value that a client writes; each can say where it stands", key)
+			return nil, r.errorf("the entry %s has no value that a client writes; select it with the field each", key)
 		}
 	}
 	return state, nil

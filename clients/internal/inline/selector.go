@@ -35,7 +35,7 @@ func newSelector(source string, all bool) (s selector, err error) {
 	for rest := strings.TrimSpace(source); rest != ""; {
 		m := firstStep().FindStringSubmatch(rest)
 		if m == nil {
-			return nil, fmt.Errorf("%q does not say where a value stands", rest)
+			return nil, fmt.Errorf("%q does not select a value", rest)
 		}
 		rest = rest[len(m[0]):]
 		switch step := m[1]; step[0] {

@@ -172,9 +172,9 @@ func (p place) escape(literal, before string) (string, error) {
 	case p == inURL:
 		return url.PathEscape(s), nil
 	case p == inHeader && strings.ContainsAny(s, "\r\n"):
-		return "", fmt.Errorf("%q cannot stand in a header", s)
+		return "", fmt.Errorf("%q is not allowed in a header", s)
 	case p == inLine && strings.ContainsAny(s, " \t\r\n\""):
-		return "", fmt.Errorf("%q can only stand in a line between double quotes", s)
+		return "", fmt.Errorf("%q needs double quotes around it in a line", s)
 	}
 	return s, nil
 }

@@ -70,7 +70,7 @@ func describe(dir history.RunDir) (*Manifest, error) {
 	case err != nil:
 		return nil, damaged(manifestFile, err)
 	case m.Format > format:
-		return nil, fmt.Errorf("its recording has format %d, and this schism knows %d: get a newer one", m.Format, format)
+		return nil, fmt.Errorf("its recording has format %d, and this schism knows %d: upgrade schism", m.Format, format)
 	case m.Format < 1 || m.Instructions < 1 || len(m.QEMU) > 12 || m.Outputs["history.jsonl"] == "" ||
 		!qemuVersion().MatchString("version "+m.QEMU):
 		return nil, damaged(manifestFile, errors.New("fields are missing"))

@@ -76,7 +76,7 @@ func unpack(pack, into string) (history.RunDir, error) {
 	}
 	folders, err := os.ReadDir(into)
 	if err != nil || len(folders) != 1 {
-		return "", errors.New("the archive is no pack, which has one folder")
+		return "", errors.New("the archive is not a pack: a pack has exactly one top folder")
 	}
 	return history.RunDir(filepath.Join(into, folders[0].Name())), nil
 }
