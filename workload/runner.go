@@ -196,14 +196,19 @@ func (r *Runner) client(ctx context.Context, i int) error {
 }
 
 // operations yields each operation of client i when it may be sent, until ctx ends. The flag marks
-// a read that a write of the same key follows at once: see writeGaps.
+// a read that a write of the same key follows at once: see writeGaps. Both share one turn.
 func (r *Runner) operations(ctx context.Context, i int, s *seat) iter.Seq2[Op, bool] {
 	return func(yield func(Op, bool) bool) {
 		for {
 			op, turn, ok := r.next(ctx, i, *s)
 			if ok && r.readsFirst(s.of(op).node, op) {
-				read := Op{F: history.Read, Key: op.Key, Model: op.Model, Size: op.Size}
-				ok = yield(read, true) && r.connect(ctx, *s, op, turn)
+				if !yield(Op{F: history.Read, Key: op.Key, Model: op.Model, Size: op.Size}, true) {
+					return
+				}
+				Prepare(ctx, s.of(op).Client)
+				if turn.ctx.Err() != nil { // the rate has changed, or the run is over
+					continue
+				}
 			}
 			if !ok || !yield(op, false) {
 				return
@@ -221,15 +226,10 @@ func (r *Runner) next(ctx context.Context, i int, s seat) (op Op, turn *pace, ok
 		op, ok = r.nextWatch(ctx, i, s)
 	} else if turn = r.turn(ctx); turn != nil {
 		op = r.draw()
-		ok = r.connect(ctx, s, op, turn)
+		Prepare(ctx, s.of(op).Client)
+		ok = r.begin(ctx, turn)
 	}
 	return op, turn, ok
-}
-
-// connect prepares the client for an operation, which then begins. It is false if ctx has ended.
-func (r *Runner) connect(ctx context.Context, s seat, op Op, turn *pace) bool {
-	Prepare(ctx, s.of(op).Client)
-	return r.begin(ctx, turn)
 }
 
 // readsFirst never adds a read to a mix without reads: the system may promise nothing about them.
