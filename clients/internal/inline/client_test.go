@@ -375,7 +375,7 @@ func TestDriver_Mistakes(t *testing.T) {
 		`read: {http: "/{{.Key}}/{{.Value}}", absent: 404}`:                     "no way to say that there is no value",
 		`read: {http: "/{{.Key}}", absent: ^NONE}`:                              `"^NONE" is not a condition`,
 		`read: {http: "/{{.Key}}", absent: /(/}`:                                "missing closing )",
-		`read: {http: "/{{.Key}}", absent: 404, value: val}`:                    `"val" does not say where`,
+		`read: {http: "/{{.Key}}", absent: 404, value: val}`:                    `"val" does not select`,
 		`write: {http: "/{{.Key}}/{{.Value}}"}`:                                 "which answer means success",
 		`write: {http: "/{{.Key}}", ok: 200}`:                                   "does not send .Value",
 		`write: {http: "/{{.Key}}", body: '{"v": {{.Value}}', ok: 200}`:         `this is not JSON: {"v": 2`,
