@@ -1,4 +1,4 @@
-# The power fails eight times during a write. The variants differ in whether some pages survive.
+# The power fails twelve times during a write. The variants differ in whether some pages survive.
 name: pogreb-gap
 description: >-
   Pogreb 0.10.2 cuts half a record off its log, but then appends at the old end of the file. The
@@ -16,12 +16,12 @@ cluster:
 client:
   read: {http: "GET /kv/{{.Key}}", absent: '200 and ""'}
   write: {http: "PUT /kv/{{.Key}}", body: "{{.Value}}", ok: 200}
-workload: {rate: 50/s, value-size: 20000, write-once: 30%, duration: 3m, stop: after-faults}
+workload: {rate: 50/s, value-size: 60000, write-once: 30%, duration: 5m, stop: after-faults}
 variants:
   anomaly:
     nemesis:
       - at: 1s
-        times: 8
+        times: 12
         sequence:
           - {until: {before: fsync}, within: 10s}
           - {torn-power-loss: n1, for: 10ms}
@@ -31,7 +31,7 @@ variants:
   control:
     nemesis:
       - at: 1s
-        times: 8
+        times: 12
         sequence:
           - {until: {before: fsync}, within: 10s}
           - {power-loss: n1, for: 10ms}

@@ -3,7 +3,8 @@ name: nats-routes
 description: >-
   The servers of NATS 2.15.3 do not connect again after a restart while their links are slow. Two
   servers dial each other at the same time, and each closes the other's connection as a duplicate.
-  In the control, the links are as slow, but the servers keep their connections.
+  In the control, the links are as slow, but the servers keep their connections. It is a race:
+  on a busy machine, the servers may start too far apart to collide.
 source: https://github.com/nats-io/nats-server/pull/547
 cluster:
   runtime: docker
