@@ -4,8 +4,9 @@ description: >-
   The servers of NATS 2.15.3 do not connect again after a restart while their links are slow. Two
   servers dial each other at the same time, and each closes the other's connection as a duplicate.
   In the control, the links are as slow, but the servers keep their connections. It is a race:
-  on a busy machine, the servers may start too far apart to collide.
+  on a busy machine, the collisions often end before the limit.
 source: https://github.com/nats-io/nats-server/pull/547
+alone: true
 cluster:
   runtime: docker
   nodes: 3
