@@ -107,7 +107,8 @@ func TestParse_Errors(t *testing.T) {
 		"unknown runtime": {"nodes: 5", "runtime: dokcer", `unknown runtime "dokcer" (did you mean docker?)`},
 		"image, no engine": {"nodes: 5", "system: etcd\n  runtime: process",
 			"s.yaml:4:12: the system etcd only runs in containers (runtime: docker)"},
-		"no version": {"nodes: 5", "system: etcd\n  version: latest", `s.yaml:4:12: "latest" is not a version such as 3.6.12`},
+		"no version": {"nodes: 5", "system: etcd\n  version: latest",
+			`s.yaml:4:12: "latest" is not a version such as 3.6.12`},
 		"two versions": {"nodes: 5", "system: etcd\n  version: 3.6.12\n  options: {version: 3.5.2}",
 			"duplicate field version"},
 		"a version of an image": {"nodes: 5", "image: redis\n  version: 7.2.0", "the version of your own system selects " +
