@@ -43,6 +43,12 @@ func (g *MultiRegister) Next(r *rand.Rand) Op {
 }
 
 // readRegister returns a transaction that reads one register.
-func readRegister(key string) Op {
-	return Op{F: history.Txn, Value: history.JoinTxn([]history.Access{{Register: key}})}
+func readRegister(key string) Op { return readRegisters([]string{key}) }
+
+func readRegisters(keys []string) Op {
+	all := make([]history.Access, len(keys))
+	for i, key := range keys {
+		all[i].Register = key
+	}
+	return Op{F: history.Txn, Value: history.JoinTxn(all)}
 }

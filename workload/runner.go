@@ -201,8 +201,11 @@ func (r *Runner) operations(ctx context.Context, i int, s *seat) iter.Seq2[Op, b
 	return func(yield func(Op, bool) bool) {
 		for {
 			op, turn, ok := r.next(ctx, i, *s)
-			if ok && r.readsFirst(s.of(op).node, op) {
-				if !yield(Op{F: history.Read, Key: op.Key, Model: op.Model, Size: op.Size}, true) {
+			if !ok {
+				return
+			}
+			if read, needed := r.readBefore(s.of(op).node, op); needed {
+				if !yield(read, true) {
 					return
 				}
 				Prepare(ctx, s.of(op).Client)
@@ -210,7 +213,7 @@ func (r *Runner) operations(ctx context.Context, i int, s *seat) iter.Seq2[Op, b
 					continue
 				}
 			}
-			if !ok || !yield(op, false) {
+			if !yield(op, false) {
 				return
 			}
 		}
@@ -232,11 +235,12 @@ func (r *Runner) next(ctx context.Context, i int, s seat) (op Op, turn *pace, ok
 	return op, turn, ok
 }
 
-// readsFirst never adds a read to a mix without reads: the system may promise nothing about them.
-func (r *Runner) readsFirst(node string, op Op) bool {
+// readBefore never adds a read to a mix without reads: the system may promise nothing about them.
+func (r *Runner) readBefore(node string, op Op) (read Op, needed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.gaps.mayHideLoss(node, op) && slices.Contains(r.Generator.Kinds(), history.Read)
+	read, needed = r.gaps.readBefore(node, op)
+	return read, needed && slices.Contains(r.Generator.Kinds(), read.F)
 }
 
 // first is the seat that Open has connected, or a new one.

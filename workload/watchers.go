@@ -44,7 +44,9 @@ func (r *Runner) noteWrite(op Op, a Answer) {
 		return
 	}
 	if a.Kind == history.OK {
-		r.lastWritten = writtenKey(op)
+		for _, key := range writtenKeys(op) {
+			r.lastWritten = key
+		}
 	} else if r.lastWritten == "" {
 		return
 	}
@@ -57,15 +59,18 @@ func (r *Runner) noteWrite(op Op, a Answer) {
 	}
 }
 
-func writtenKey(op Op) string {
-	key := op.Key
+// writtenKeys returns the keys that an operation changes, in order.
+func writtenKeys(op Op) (keys []string) {
+	if op.F != history.Txn && history.Changes(op.F, op.Value) {
+		return []string{op.Key}
+	}
 	if op.F == history.Txn {
 		parts, _ := history.SplitTxn(op.Value) // the generator has joined them
 		for _, part := range parts {
 			if part.Kind != history.Reads {
-				key = part.Register
+				keys = append(keys, part.Register)
 			}
 		}
 	}
-	return key
+	return keys
 }

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"slices"
 	"time"
 
 	"schism/history"
@@ -34,20 +35,44 @@ func (g *writeGaps) note(node string, op Op, a Answer, took time.Duration) {
 	if slow := took >= shortestOutage; slow || !history.Served(a.Kind, a.Error) {
 		g.refuses[node] = !slow
 	}
-	if a.Kind != history.OK || op.Model != history.ModelCASRegister || op.F == history.Read {
+	keys := writtenRegisters(op)
+	if a.Kind != history.OK || len(keys) == 0 {
 		return
 	}
 	if g.ongoing() {
 		g.count++
 	}
-	g.written[op.Key], g.lastWrite = g.count, time.Now()
+	for _, key := range keys {
+		g.written[key] = g.count
+	}
+	g.lastWrite = time.Now()
 	clear(g.refuses)
 }
 
-// mayHideLoss reports whether an operation overwrites a value from before an outage. A node that
-// has refused may be back by now. A node that hangs gets the write at once, because many bugs need
-// writes in flight.
-func (g *writeGaps) mayHideLoss(node string, op Op) bool {
-	count, written := g.written[op.Key]
-	return op.F == history.Write && written && (count < g.count || g.ongoing() && g.refuses[node])
+// readBefore returns a read of the registers that an operation overwrites, if one of them has a
+// value from before an outage. A node that has refused may be back by now. A node that hangs gets
+// the write at once, because many bugs need writes in flight.
+func (g *writeGaps) readBefore(node string, op Op) (read Op, needed bool) {
+	mayBeLost := func(key string) bool {
+		count, written := g.written[key]
+		return written && (count < g.count || g.ongoing() && g.refuses[node])
+	}
+	keys := writtenRegisters(op)
+	if op.F == history.CAS || !slices.ContainsFunc(keys, mayBeLost) { // a cas shows the old value itself
+		return Op{}, false
+	}
+	read = readKey(op.Key)
+	if op.F == history.Txn {
+		read = readRegisters(keys)
+	}
+	read.Model, read.Size = op.Model, op.Size
+	return read, true
+}
+
+// writtenRegisters returns the keys whose values an operation replaces.
+func writtenRegisters(op Op) []string {
+	if op.Model != history.ModelCASRegister && op.Model != history.ModelMultiRegister {
+		return nil
+	}
+	return writtenKeys(op)
 }

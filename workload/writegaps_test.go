@@ -73,3 +73,31 @@ func TestWriteGaps(t *testing.T) {
 		}
 	}
 }
+
+func TestWriteGaps_Transactions(t *testing.T) {
+	txn := func(value string) Op {
+		return Op{F: history.Txn, Model: history.ModelMultiRegister, Value: history.Value(value)}
+	}
+	synctest.Test(t, func(t *testing.T) {
+		r := &Runner{Generator: NewMultiRegister(Options{Keys: 3, Mix: map[string]int{history.Txn: 1}}),
+			gaps: newWriteGaps()}
+		done := func(value string) { r.gaps.note("n1", txn(value), Answer{Kind: history.OK}, 0) }
+		wantRead := func(before, want string) {
+			t.Helper()
+			if read, needed := r.readBefore("n1", txn(before)); needed != (want != "") || string(read.Value) != want {
+				t.Errorf("before %s, the client reads %q (%t), want %q", before, read.Value, needed, want)
+			}
+		}
+		done(`[["w","x",1],["w","y",2],["w","z",3]]`)
+		wantRead(`[["w","x",4]]`, "")
+
+		r.gaps.note("n1", txn(`[["w","x",4]]`), Answer{Kind: history.Fail, Error: "refused"}, 0)
+		time.Sleep(time.Second)
+		wantRead(`[["w","x",5],["r","y",null],["w","z",6]]`, `[["r","x",null],["r","z",null]]`)
+		wantRead(`[["r","x",null]]`, "")
+
+		done(`[["w","x",5],["r","y",null],["w","z",6]]`)
+		wantRead(`[["w","x",7],["w","z",8]]`, "")
+		wantRead(`[["w","y",9]]`, `[["r","y",null]]`)
+	})
+}
