@@ -62,7 +62,7 @@ type Reader struct {
 	Lists
 
 	health.Reads            // what Read has shown about the nodes
-	mu           sync.Mutex // guards Free and Served while several readers read
+	mu           sync.Mutex // guards Free, Served, the Generator and keyReader.reached
 }
 
 // Scratch is a key for what a run tries out before its history begins. No check knows it.

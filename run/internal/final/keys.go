@@ -22,19 +22,19 @@ const (
 )
 
 // readKeys reads each key once, and returns how many it has read. It ends at the first that fails.
-func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err error) {
+func (l *keyReader) readKeys(ctx context.Context, keys []string) (read int, missing string, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var taken, done atomic.Int64
 	var failed sync.Once
 	next := func(by *keyReader) bool {
 		i := int(taken.Add(1)) - 1
-		if i >= len(l.Keys) {
+		if i >= len(keys) {
 			return false
 		}
-		pending.Seen(ctx, fmt.Sprintf("%d of %d keys are read", done.Load(), len(l.Keys)))
-		if why, failure := by.read(ctx, l.Keys[i]); why != "" || failure != nil {
-			failed.Do(func() { missing, err, l.Unread = why, failure, l.Keys[i] })
+		pending.Seen(ctx, fmt.Sprintf("%d of %d keys are read", done.Load(), len(keys)))
+		if why, failure := by.read(ctx, keys[i]); why != "" || failure != nil {
+			failed.Do(func() { missing, err, l.Unread = why, failure, keys[i] })
 			stop()
 		} else if ctx.Err() == nil {
 			done.Add(1)
@@ -45,14 +45,15 @@ func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err
 	var group sync.WaitGroup
 	began := time.Now()
 	needsHelp := func() bool {
-		left, each := len(l.Keys)-int(taken.Load()), time.Since(began)/time.Duration(max(1, done.Load()))
+		left, each := len(keys)-int(taken.Load()), time.Since(began)/time.Duration(max(1, done.Load()))
 		return time.Since(began) > helpAfter && time.Duration(left)*each >= helpFrom &&
 			1+len(helpers) < min(left, l.maxReaders())
 	}
 	for next(l) {
 		for needsHelp() {
 			helper := l.newKeyReader(l.through)
-			helper.timeout, helper.clients, helpers = l.timeout, l.clients, append(helpers, helper)
+			helper.timeout, helper.final, helper.clients, helper.reached = l.timeout, l.final, l.clients, l.reached
+			helpers = append(helpers, helper)
 			group.Go(func() {
 				for next(helper) {
 				}
@@ -61,6 +62,9 @@ func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err
 	}
 	group.Wait()
 	for _, helper := range helpers {
+		if helper.progress.After(l.progress) {
+			l.progress = helper.progress
+		}
 		maps.Copy(l.shown, helper.shown)
 		for node, keys := range helper.late {
 			l.late[node] = append(l.late[node], keys...)
@@ -74,7 +78,8 @@ func (l *keyReader) readKeys(ctx context.Context) (read int, missing string, err
 func (l *keyReader) maxReaders() int {
 	_, resumes := l.Generator.(resumer)
 	_, delivers := l.Generator.(workload.Deliverer)
-	if resumes || delivers || l.Kind.Drains || l.Eventual || l.Clients == 0 {
+	_, consumes := l.Generator.(workload.Consumer) // its reads change nothing in the system
+	if !consumes && (resumes || delivers || l.Kind.Drains) || l.Eventual || l.Clients == 0 {
 		return 1
 	}
 	return l.perNode() * len(l.heard)

@@ -32,7 +32,7 @@ func (r *Reader) finalReads(
 	defer l.clients.close()
 	pending.Next(ctx, "the final reads")
 	counts.Keys = len(r.Keys)
-	if counts.Read, missing, err = l.readKeys(ctx); err != nil || missing != "" || ctx.Err() != nil {
+	if counts.Read, missing, err = l.readKeys(ctx, r.Keys); err != nil || missing != "" || ctx.Err() != nil {
 		return counts, missing, err // after an interrupt, another incident says why
 	}
 	if err = l.rejoin(ctx); err != nil {
@@ -50,10 +50,8 @@ func (r *Reader) finalReads(
 		lacking = nil // its last read has found the queue empty
 	}
 	l.final = true
-	for _, key := range lacking {
-		if missing, err = l.read(ctx, key); err != nil || missing != "" {
-			return counts, missing, err
-		}
+	if _, missing, err = l.readKeys(ctx, lacking); err != nil || missing != "" {
+		return counts, missing, err
 	}
 	l.final = consumes || r.Eventual // else a late node has had no time to settle
 	for _, node := range slices.Sorted(maps.Keys(l.late)) {
@@ -81,6 +79,7 @@ type keyReader struct {
 	// shown has the last value of each key at each node, if reads may lag.
 	shown map[string]map[string]history.Value
 	// reached has, by log and node, the offset of the last record that the node has shown, or -1.
+	// All readers share it.
 	reached map[string]map[string]int64
 	final   bool // the waiting is over: what a read lacks now is lost
 }
@@ -217,7 +216,9 @@ func (l *keyReader) readAt(ctx context.Context, node, key string) (a workload.An
 	client, hangUp := l.clients.take(node), false
 	defer func() { l.clients.giveBack(node, client, hangUp) }()
 	workload.Prepare(ctx, client)
+	l.mu.Lock()
 	op := l.next(node, key)
+	l.mu.Unlock()
 	op.Model, op.Size = l.Kind.Model, l.ValueSize
 	if l.final {
 		op.Name = history.Final
@@ -229,10 +230,10 @@ func (l *keyReader) readAt(ctx context.Context, node, key string) (a workload.An
 		a.Kind = history.OK // the node has shown that a lock is held
 	}
 	l.heard[node] = l.heard[node] || a.Kind == history.OK || took < l.timeout
-	l.mu.Lock()
-	l.note(process, node, a.Kind)
-	l.mu.Unlock()
 	l.Health.NoteLastRead(node, a.Kind == history.OK)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.note(process, node, a.Kind)
 	if d, ok := l.Generator.(workload.Deliverer); ok {
 		d.Done(op, a)
 	}

@@ -337,3 +337,59 @@ func TestFinalReads_SharedClients(t *testing.T) {
 		}
 	})
 }
+
+// longPoller is a client of logs with one record, at the offset 7. It waits if it finds no record.
+type longPoller struct{ lost string } // the key whose record it lacks
+
+const longPoll = 300 * time.Millisecond
+
+func (longPoller) Close() {}
+func (c longPoller) Do(_ context.Context, op workload.Op) workload.Answer {
+	if from, _ := history.Whole(op.Value); from <= 7 && op.Key != c.lost {
+		return workload.Answer{Kind: history.OK, Value: history.Value("[[7,1]]")}
+	}
+	time.Sleep(longPoll)
+	return workload.Answer{Kind: history.OK, Value: history.Nil}
+}
+
+// Logs are read side by side. The final read at a node asks for the first record that it lacks.
+func TestFinalReads_LogsSideBySide(t *testing.T) {
+	const keys = 20
+	nodes := []string{"n1", "n2", "n3"}
+	for _, lost := range []string{"", "k15"} {
+		synctest.Test(t, func(t *testing.T) {
+			began, book := time.Now(), new(notebook)
+			r := readerOf("log", func(node string) workload.Client {
+				return map[string]longPoller{"n2": {lost}}[node]
+			}, 30*time.Second)
+			r.Generator = r.Kind.New(workload.Options{Keys: keys, Mix: r.Kind.Mix})
+			r.Recorder, r.Timeout, r.Clients, r.Keys = book, time.Second, 4, r.Generator.Keys()
+			counts, missing, err := r.finalReads(t.Context(), 1,
+				func(context.Context) ([]string, error) { return nodes, nil })
+			took, inTurn := time.Since(began), 2*keys*3*longPoll
+			if err != nil || missing != "" || counts.Read != keys {
+				t.Errorf("%+v, missing %q, error %v", counts, missing, err)
+			}
+			if lost == "" && took > inTurn/3 || lost != "" && took < r.Limit {
+				t.Errorf("the reads took %v, and n2 lacks %q", took, lost)
+			}
+			from := make(map[string]string)
+			for _, e := range book.events {
+				if e.Kind == history.Invoke && e.Name == history.Final {
+					from[e.Node+e.Key] = string(e.Value)
+				}
+			}
+			for _, node := range nodes {
+				for _, key := range r.Keys {
+					want := "8"
+					if node == "n2" && key == lost {
+						want = "7"
+					}
+					if got := from[node+key]; got != want {
+						t.Errorf("the final read of %s at %s begins at %q, want %s", key, node, got, want)
+					}
+				}
+			}
+		})
+	}
+}
