@@ -90,6 +90,8 @@ type impairLinks struct {
 	load  cluster.Load
 	// bites reports whether a link over which these messages arrived is as bad as it should be.
 	bites func(cluster.Arrivals) bool
+	// healed are the links that have carried the whole load since Undo.
+	healed []cluster.Link
 }
 
 func (s *impairLinks) Describe() history.Fault { return s.fault }
@@ -136,11 +138,20 @@ func (s *impairLinks) Bites(ctx context.Context, e *Env) (bool, string, error) {
 
 func (s *impairLinks) Undo(ctx context.Context, e *Env) error { return e.impair(ctx, s, false) }
 
-// Gone checks that the links are whole again, except those that another fault affects.
+// Gone checks that the links are whole again, except those that another fault affects. As in
+// Before, each link must show that once: a busy machine may never carry the load of all together.
 func (s *impairLinks) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	sound := e.unaffected(s.links, s)
-	bad, came, err := s.notWhole(ctx, e, sound)
+	unproven := exceptLinks(sound, s.healed)
+	bad, came, err := s.notWhole(ctx, e, unproven)
+	if err == nil {
+		s.healed = append(s.healed, exceptLinks(unproven, bad)...)
+	}
 	return len(bad) == 0 && err == nil, fmt.Sprintf("%d of %d links measured: %s", len(sound), len(s.links), came), err
+}
+
+func exceptLinks(links, others []cluster.Link) []cluster.Link {
+	return slices.DeleteFunc(slices.Clone(links), func(l cluster.Link) bool { return slices.Contains(others, l) })
 }
 
 // notWhole returns the links over which the load does not arrive whole and in time.

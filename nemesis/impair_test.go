@@ -23,7 +23,7 @@ type lossy struct {
 	noImpair, noHeal bool
 	// Links that lose half by themselves, and links that lose everything when impaired.
 	already, deafness map[cluster.Link]bool
-	// busy is a machine on which the last of several links is late, until the first fault.
+	// busy is a machine on which the last of several links is late.
 	busy bool
 }
 
@@ -33,7 +33,7 @@ func (n *lossy) Impair(_ context.Context, links map[cluster.Link]cluster.Impairm
 	if n.noImpair && len(links) > 0 || n.noHeal && len(links) == 0 {
 		return nil
 	}
-	n.state, n.busy = links, false
+	n.state = links
 	return nil
 }
 
