@@ -229,10 +229,13 @@ func checkProgram(s *Scenario, d *strictyaml.Document) {
 		program.CheckEnv(s.Nodes(), d)
 		program.CheckSpares(d)
 	}
-	if names := s.Cluster.portNames(); *port == "" {
+	switch names := s.Cluster.portNames(); {
+	case *port == "" && len(names) == 0:
+		d.Errorf("write ports under cluster", []any{s.Client.Options, &s.Client}, "%s need a port of the nodes", who)
+	case *port == "":
 		d.Errorf("write port: NAME", []any{s.Client.Options, &s.Client},
 			"the ports of the nodes are %s: which one do %s use?", strings.Join(names, ", "), who)
-	} else {
+	default:
 		checkKnown(d, "the nodes have no port %q", port, names, s.Client.Options, &s.Client)
 	}
 	const hint = "write none, or use a driver that has sessions"

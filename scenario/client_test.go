@@ -227,6 +227,10 @@ func TestParse_ClientProgramOfImage(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "the ports of the nodes are a, b: which one") {
 		t.Errorf("two ports: %v", err)
 	}
+	_, err = Parse("s.yaml", []byte("name: x\ncluster: {image: db}\nclient: {exec: ./client}\n"))
+	if err == nil || !strings.Contains(err.Error(), "client programs need a port of the nodes") {
+		t.Errorf("no port: %v", err)
+	}
 }
 
 // The folder of the program is that of the scenario, also in the scenario that a run writes.
