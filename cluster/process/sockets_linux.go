@@ -121,6 +121,10 @@ func (l *socketLister) update() error {
 		}
 		p, known := l.processes[pid]
 		if !known {
+			if group, _ := unix.Getpgid(pid); group == 0 { // a thread of the kernel
+				now[pid] = p
+				continue
+			}
 			stat, _ := os.ReadFile("/proc/" + name + "/stat") // if it has ended, the scan fails
 			var state rune
 			rest := stat[bytes.LastIndexByte(stat, ')')+1:]

@@ -30,10 +30,10 @@ func (f *Family) List() ([]int, error) {
 		if err != nil {
 			continue
 		}
-		if f.strangers[pid] {
+		if f.isStranger(pid) {
 			strangers[pid] = true
 		} else if now, err := readStat(fmt.Sprintf("/proc/%d/stat", pid)); err == nil && !now.ended() {
-			if now.group != 0 && now.group != f.Root && daemon.Belongs(pid, f.Root) { // 0: a thread of the kernel
+			if daemon.Group(pid) == f.Root {
 				now.group = f.Root
 			}
 			fresh[pid] = now
@@ -55,6 +55,20 @@ func (f *Family) List() ([]int, error) {
 	}
 	f.strangers = strangers
 	return family, nil
+}
+
+// isStranger recognizes most processes without reading a file: the threads of the kernel, which
+// have no group, and the members of other families. Each kill of a node asks for all processes.
+func (f *Family) isStranger(pid int) bool {
+	if f.strangers[pid] {
+		return true
+	}
+	if group, err := syscall.Getpgid(pid); err == nil && group == 0 {
+		own, _ := syscall.Getpgid(f.Root) // -1 if it has ended
+		return own != 0
+	}
+	marked := daemon.Group(pid)
+	return marked != 0 && marked != f.Root
 }
 
 // stat is the begin of a file stat in /proc.

@@ -8,9 +8,11 @@ package daemon
 
 import "math/rand/v2"
 
+// groupBits are enough for any process ID.
+const groupBits = 22
+
 // base is random, so that no process of another program or another schism has one of our marks.
-// Its low 22 bits leave room for any process ID.
-var base = 1<<61 | rand.Uint64N(1<<39)<<22
+var base = 1<<61 | rand.Uint64N(1<<39)<<groupBits
 
 // Mark returns the mark of a process group.
 func Mark(group int) uint64 { return base + uint64(group) }

@@ -14,9 +14,16 @@ func Adopt(pid, group int) {
 	_ = unix.Prlimit(pid, unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: Mark(group), Max: unix.RLIM_INFINITY}, nil)
 }
 
-// Belongs reports whether a process has the mark of a group. It reads /proc, because even root may
-// lack the right to call prlimit on a process of another user.
-func Belongs(pid, group int) bool {
-	limits, _ := os.ReadFile(fmt.Sprintf("/proc/%d/limits", pid)) // it may have ended
-	return bytes.Contains(limits, fmt.Append(nil, Mark(group)))
+// Group returns the group whose mark a process has, or 0.
+func Group(pid int) int {
+	var limit unix.Rlimit
+	if unix.Prlimit(pid, unix.RLIMIT_LOCKS, nil, &limit) != nil { // even root may lack the right
+		limits, _ := os.ReadFile(fmt.Sprintf("/proc/%d/limits", pid)) // it may have ended
+		_, rest, _ := bytes.Cut(limits, []byte("Max file locks"))
+		_, _ = fmt.Sscan(string(rest), &limit.Cur) // mostly it is "unlimited"
+	}
+	if group := limit.Cur - base; group < 1<<groupBits {
+		return int(group)
+	}
+	return 0
 }
