@@ -2,11 +2,13 @@ package disk
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -18,6 +20,9 @@ import (
 // does. If that thread had the connection open itself, a killed process would stay for ever.
 func apart(do func() error) error {
 	return OnSpareThread(unix.CLONE_FILES, func() error {
+		if last := lastOfPoller(); last > 0 { // a hunt has a thousand others
+			_ = unix.CloseRange(uint(last+1), math.MaxUint32, 0) // before Linux 5.9, the loop closes them
+		}
 		const open = "/proc/thread-self/fd"
 		entries, err := os.ReadDir(open)
 		if err != nil {
@@ -35,6 +40,19 @@ func apart(do func() error) error {
 		return do()
 	})
 }
+
+// lastOfPoller returns the highest file descriptor of Go's poller, which every thread needs, or 0.
+var lastOfPoller = sync.OnceValue(func() (last int) {
+	const open = "/proc/self/fd"
+	entries, _ := os.ReadDir(open)
+	for _, e := range entries {
+		fd, _ := strconv.Atoi(e.Name())
+		if is, _ := os.Readlink(filepath.Join(open, e.Name())); strings.HasPrefix(is, "anon_inode:[event") {
+			last = max(last, fd)
+		}
+	}
+	return last
+})
 
 // OnSpareThread calls do on a thread that ends afterwards. own says, as for unshare(2), what the
 // thread does not share with the others.

@@ -51,6 +51,7 @@ type Disk struct {
 	mu      sync.Mutex
 	changes []change          // of names and attributes since the last fsync, oldest first
 	dirty   map[uint64]*edits // contents since the last fsync, by inode
+	synced  map[uint64]*twin  // files that stay open for their next fsync, by inode
 	forgot  bool              // a failed fsync has dropped edits
 	broken  error             // why saved is not what it should be
 
@@ -97,14 +98,14 @@ func Mount(folder, point string) (*Disk, error) {
 		return nil, err
 	}
 	d := &Disk{live: filepath.Join(folder, "live"), saved: filepath.Join(folder, "saved"),
-		kept: filepath.Join(folder, "kept"), point: point}
+		kept: filepath.Join(folder, "kept"), point: point, synced: map[uint64]*twin{}}
 	d.Fail(cluster.DiskFault{})
 	err = os.MkdirAll(filepath.Join(d.live, "data"), 0o755)
 	if err == nil {
 		err = d.mount()
 	}
 	if err == nil {
-		if err = apart(d.prepare); err != nil {
+		if err = errors.Join(apart(d.prepare), d.Save()); err != nil {
 			err = errors.Join(err, d.Close())
 		}
 	}
@@ -120,7 +121,7 @@ func (d *Disk) prepare() error {
 		return err
 	}
 	err = synced.Sync()
-	return errors.Join(err, synced.Close(), d.Save())
+	return errors.Join(err, synced.Close())
 }
 
 // Data is the directory for programs.
@@ -133,6 +134,7 @@ func (d *Disk) Files() string { return FilesOf(filepath.Dir(d.live)) }
 func (d *Disk) Save() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.closeSynced()
 	d.changes, d.dirty, d.forgot, d.broken = nil, map[uint64]*edits{}, false, nil
 	return replace(d.saved, d.live)
 }
@@ -193,16 +195,23 @@ func keepFromChildren(name string) {
 	const open = "/proc/self/fd"
 	entries, _ := os.ReadDir(open)
 	for _, e := range entries {
-		if is, err := os.Readlink(filepath.Join(open, e.Name())); err == nil && is == name {
-			if fd, err := strconv.Atoi(e.Name()); err == nil {
-				syscall.CloseOnExec(fd)
-			}
+		fd, _ := strconv.Atoi(e.Name())
+		if flags, _ := unix.FcntlInt(uintptr(fd), unix.F_GETFD, 0); flags&unix.FD_CLOEXEC != 0 {
+			continue
+		}
+		if is, _ := os.Readlink(filepath.Join(open, e.Name())); is == name {
+			syscall.CloseOnExec(fd)
 		}
 	}
 }
 
 // Close unmounts the disk. It returns an error if a program still uses it.
 func (d *Disk) Close() error {
+	defer func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.closeSynced()
+	}()
 	if !asRoot {
 		return d.server.Unmount()
 	}

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
-	"time"
 
 	fusefs "github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
@@ -77,7 +76,7 @@ func (d *Disk) save(n *node, f fusefs.FileHandle) {
 	delete(d.dirty, ino)
 	d.saveSizes()
 	if dirty != nil {
-		d.savePart(n.where(f), dirty, chunksUpTo(dirty.chunks, math.MaxInt64))
+		d.savePart(ino, func() string { return n.where(f) }, dirty, chunksUpTo(dirty.chunks, math.MaxInt64))
 	}
 }
 
@@ -89,7 +88,7 @@ func (d *Disk) saveSizes() {
 		if !e.journaled {
 			continue
 		}
-		d.savePart(nameOf(d.live, ino), e, chunksUpTo(e.early, e.size))
+		d.savePart(ino, func() string { return nameOf(d.live, ino) }, e, chunksUpTo(e.early, e.size))
 		e.journaled, e.shortest = false, math.MaxInt64
 		if len(e.chunks) == 0 {
 			delete(d.dirty, ino)
@@ -98,16 +97,20 @@ func (d *Disk) saveSizes() {
 }
 
 // savePart does nothing for a file that has no path any more.
-func (d *Disk) savePart(path string, e *edits, p part) {
-	if path == "" {
-		return
+func (d *Disk) savePart(ino uint64, path func() string, e *edits, p part) {
+	t, err := d.twinOf(ino, path)
+	if t != nil {
+		err = t.copyPart(e, p)
 	}
-	if err := e.copyPart(filepath.Join(d.saved, path), filepath.Join(d.live, path), p); err != nil {
-		d.broken = errors.Join(d.broken, fmt.Errorf("fsync of %s: %w", path, err))
+	if err != nil {
+		d.broken = errors.Join(d.broken, fmt.Errorf("fsync of %s: %w", path(), err))
 	}
 }
 
 func (d *Disk) saveChanges() {
+	if len(d.changes) > 0 { // a file may get another name, or none
+		d.closeSynced()
+	}
 	for _, c := range d.changes {
 		d.broken = errors.Join(d.broken, c(d.saved))
 	}
@@ -127,43 +130,6 @@ func chunksUpTo(chunks map[uint64]struct{}, size int64) part {
 		all.offsets = append(all.offsets, int64(i)*chunkSize)
 	}
 	return all
-}
-
-// copyPart repeats some edits of the file from in the file to.
-func (e *edits) copyPart(to, from string, p part) (err error) {
-	in, err := os.Open(from)
-	if err != nil {
-		return err
-	}
-	defer in.Close()
-	about, err := in.Stat()
-	if err != nil {
-		return err
-	}
-	if about.Mode()&0o200 == 0 { // a read-only file can still be open for writing
-		if err := os.Chmod(to, 0o600); err != nil {
-			return err
-		}
-		defer func() { err = errors.Join(err, os.Chmod(to, about.Mode())) }()
-	}
-	out, err := os.OpenFile(to, os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	if e.shortest < about.Size() {
-		err = out.Truncate(e.shortest)
-	}
-	buffer := make([]byte, p.unit)
-	for _, at := range p.offsets {
-		n, readErr := in.ReadAt(buffer, at)
-		if readErr != nil && readErr != io.EOF {
-			err = errors.Join(err, readErr)
-		}
-		_, writeErr := out.WriteAt(buffer[:n], at)
-		err = errors.Join(err, writeErr)
-	}
-	size := min(p.size, about.Size())
-	return errors.Join(err, out.Truncate(size), out.Close(), os.Chtimes(to, time.Time{}, about.ModTime()))
 }
 
 // made is the creation of an empty file, a directory, or a symbolic link if it has a target.

@@ -47,7 +47,8 @@ func (d *Disk) tear(seed uint64) (lost string, err error) {
 		if gone := all - len(part.offsets); gone > 0 {
 			torn = append(torn, fmt.Sprintf("%d of %d pages of %s", gone, all, entry.Name()))
 		}
-		return dirty.copyPart(copied, file, part)
+		d.savePart(ino, func() string { return file[len(d.live):] }, dirty, part)
+		return nil
 	})
 	if len(torn) == 0 {
 		return loss{forgot: d.forgot}.String(), err
