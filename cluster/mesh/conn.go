@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/cluster/netagent"
+	"schism/internal/wait"
 )
 
 // readyTime limits the set-up of the agent, which takes about 20 ms on an idle machine. On a busy
@@ -121,9 +122,9 @@ func (a *Conn) AwaitReady(ctx context.Context) (port uint16, err error) {
 // not dead. But the agent cannot distinguish a process that is stopped for two seconds from a dead
 // one.
 func (a *Conn) beat() {
-	for beats := time.Tick(netagent.Beat); ; {
+	for {
 		select {
-		case <-beats:
+		case <-time.After(wait.Beat(netagent.Beat)):
 			if a.write(netagent.Request{Do: netagent.Alive}) != nil {
 				return // the reader also notices a broken connection
 			}

@@ -53,6 +53,7 @@ func Serve(stdin io.Reader, stdout, stderr io.Writer) error {
 	var done built
 	for i, n := range nodes {
 		done.Members, done.Spaces = append(done.Members, n.member), append(done.Spaces, n.space.fd)
+		_ = unix.SetNonblock(3+2*i, true) // this only saves a thread
 		in, out := os.NewFile(uintptr(3+2*i), "requests"), os.NewFile(uintptr(4+2*i), "messages")
 		go func() {
 			defer out.Close() // the agent has written its error there

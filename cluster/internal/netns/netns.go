@@ -26,6 +26,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"schism/cluster"
@@ -84,6 +85,7 @@ type Network struct {
 	said    mesh.Tail  // by the helper
 	files   []*os.File // our ends of all pipes
 	built   built
+	up      []atomic.Bool // for each node: it has started, and not ended
 
 	asking  sync.Mutex
 	output  *os.File
@@ -104,7 +106,7 @@ func Start(
 ) (_ *Network, err error) {
 	n := &Network{Mesh: mesh.New("process", spec)}
 	supply, end := context.WithCancel(context.Background())
-	n.endSupply = end
+	n.endSupply, n.up = end, make([]atomic.Bool, len(n.Mesh.Members()))
 	var members []member
 	for i, node := range n.Mesh.Members() {
 		m := member{IP: netip.AddrFrom4([4]byte{127, byte(id >> 8), byte(id), byte(i + 1)})}
@@ -136,6 +138,9 @@ func Start(
 // startHelper gives the helper two pipes for orders, two for each agent, and a way for sockets.
 func (n *Network) startHelper(binary string) (err error) {
 	helper := exec.Command(binary, "agent", "--namespaces")
+	// The helper mostly waits in the kernel. With a spare processor, Go would poll each such thread.
+	const nodesPerProcessor = 8
+	helper.Env = append(os.Environ(), fmt.Sprint("GOMAXPROCS=", 1+len(n.Mesh.Members())/nodesPerProcessor))
 	if helper.SysProcAttr, err = privileged(); err != nil {
 		return err
 	}
@@ -246,10 +251,16 @@ func (n *Network) Enter(node string) []string {
 }
 
 // Started lets clients reach each port of a node from the time at which it listens there.
-func (n *Network) Started(node string) error { return n.ask(order{n.index(node), doOpen}, new(bool)) }
+func (n *Network) Started(node string) error {
+	n.up[n.index(node)].Store(true)
+	return n.ask(order{n.index(node), doOpen}, new(bool))
+}
 
 // Ended returns when clients of a node are refused.
-func (n *Network) Ended(node string) error { return n.ask(order{n.index(node), doClose}, new(bool)) }
+func (n *Network) Ended(node string) error {
+	n.up[n.index(node)].Store(false)
+	return n.ask(order{n.index(node), doClose}, new(bool))
+}
 
 // Unused reports whether no node has ever sent a packet to another node.
 func (n *Network) Unused() bool {

@@ -48,6 +48,9 @@ func (n *Network) offerShortcuts(ctx context.Context) {
 	for i, m := range n.built.Members {
 		sockets := make(chan int)
 		remove := shortcut.Add(m.IP, func(ctx context.Context, to netip.AddrPort) (net.Conn, error) {
+			if !n.up[i].Load() {
+				return nil, unix.ECONNREFUSED
+			}
 			select {
 			case fd, ok := <-sockets:
 				if ok {
