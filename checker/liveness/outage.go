@@ -208,23 +208,24 @@ func (k *timeline) excuseOutage(g gap, limit time.Duration, ops, waiting []histo
 	if strings.Contains(answers, "client program") {
 		return "the client program failed"
 	}
-	if overloaded(ops, waiting, g.from) {
+	if overloaded(ops, waiting, g.interval) {
 		return "the last successes took nearly as long as the clients waited"
 	}
 	return nodes.Lingering(k.h, g.from, k.spare(g.from))
 }
 
-// overloaded reports whether the clients may only have given up too early: some did so without an
-// answer, and the successes before t took at least half as long.
-func overloaded(ops, waiting []history.Operation, t time.Duration) bool {
+// overloaded reports whether the clients may only have given up too early: some still did so in the
+// second half of an outage, after about as long as the successes before it took. An operation that
+// ends much sooner has met an error, and no time-out.
+func overloaded(ops, waiting []history.Operation, outage interval) bool {
 	const last = 10
 	var served, unanswered []time.Duration
 	for _, o := range slices.Backward(ops) {
-		if o.Outcome == history.OK && o.ReturnTime <= t && len(served) < last {
+		if o.Outcome == history.OK && o.ReturnTime <= outage.from && len(served) < last {
 			served = append(served, o.ReturnTime-o.CallTime)
 		}
 	}
-	for _, o := range waiting {
+	for _, o := range waitingIn(waiting, interval{outage.from + outage.length()/2, outage.to}) {
 		if o.Outcome == history.Info && o.Return >= 0 && !strings.HasPrefix(o.Error, history.Unexpected) {
 			unanswered = append(unanswered, o.ReturnTime-o.CallTime)
 		}
@@ -233,7 +234,8 @@ func overloaded(ops, waiting []history.Operation, t time.Duration) bool {
 		return false
 	}
 	slices.Sort(served)
-	return 2*served[len(served)/2] >= slices.Max(unanswered)
+	usual, waited := served[len(served)/2], slices.Max(unanswered)
+	return usual/2 <= waited && waited <= 2*usual
 }
 
 func refusals(waiting []history.Operation) string {

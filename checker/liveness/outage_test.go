@@ -34,6 +34,7 @@ func TestUnavailable_Redirected(t *testing.T) {
 
 func TestOutage(t *testing.T) {
 	before, refused, after := asking(0, 1, "ok"), asking(1, 26, "fail"), asking(26, 27, "ok")
+	const slowly = "0 c1 n2 call\n0.9 c1 ok\n1 kill n1\n"
 	for name, c := range map[string]struct {
 		lines string
 		want  checker.Verdict
@@ -56,8 +57,10 @@ func TestOutage(t *testing.T) {
 			asking(13, 26, "fail") + "26 heal", checker.Valid, true},
 		"nodes may back off": {before + "1 kill n1\n" + asking(1, 20, "ok") + "20 heal\n20.1 kill n1\n" +
 			asking(20, 45, "fail") + "45 heal", checker.Valid, true},
-		"clients give up early": {"0 c1 n2 call\n0.9 c1 ok\n1 kill n1\n" + asking(1, 26, "info") + "26 heal",
+		"clients give up early": {slowly + asking(1, 20, "fail") + "20 c2 n2 call\n21 c2 info\n" + asking(21, 26, "fail"),
 			checker.Unknown, true},
+		"only the first ones do": {slowly + "1 c2 n2 call\n2 c2 info\n" + asking(2, 26, "fail"), checker.Invalid, true},
+		"errors come at once":    {slowly + asking(1, 26, "info"), checker.Invalid, true},
 	} {
 		h := script(t, c.lines)
 		check := Checker{Limits{Outage: 20 * time.Second}}.Check(t.Context(), h)
