@@ -67,6 +67,8 @@ func TestRun_Recovery(t *testing.T) {
 
 		"writes are refused": {set: []string{plain, asked, defects("wedged, leader-only")}, want: checker.Invalid,
 			why: "No recovery: the cluster still does not serve 2m0s after the last fault: all writes fail (n2: "},
+		"clients have long asked in vain": {want: checker.Invalid, why: "not serve 2m0s", end: 125 * time.Second,
+			set: []string{plain, asked, defects("wedged"), "workload.duration=50s", "workload.rate=5/s"}},
 		"writes are refused, and the run gives up": {set: []string{plain, asked, defects("wedged")}, giveUp: time.Second,
 			want: checker.Unknown, why: "still does not serve", end: 6 * time.Second},
 		"a node hangs, and the run gives up": {set: []string{plain, asked}, then: hang("n3"), giveUp: time.Second,

@@ -80,7 +80,10 @@ func (m *Monitor) AwaitRecovery(ctx context.Context, end End) error {
 	p := &prober{Monitor: m, End: end, random: workload.Random(0)}
 	p.thorough = end.Always || end.IfUnknown && end.Troubled && !m.harmed
 	suspects := p.suspects()
-	o := p.await(ctx, "the system to serve again", end.Began, func() (failures []failure) {
+	// The time in which the clients have asked in vain counts too. It is at most half, because their
+	// load may have been the cause.
+	began := end.Began.Add(-min(m.Overdue(), m.Patience()/2))
+	o := p.await(ctx, "the system to serve again", began, func() (failures []failure) {
 		failures = p.round(ctx, suspects)
 		suspects = suspects[:0]
 		for _, f := range failures {
