@@ -63,16 +63,18 @@ func (s *State) urgent(f *Finding) bool {
 	return !f.ready() && (f.Share > 0 || f.Missed < lastCheck) && s.lasts(s.left(f)/atOnce)
 }
 
-// urgency is -1 if only polishing is left, so that the search has most jobs. It is 1 if urgent
-// findings are left in the last third of the hunt: what the search finds then seldom gets ready.
+// urgency is 1 if urgent findings are left in the last third of the hunt: what the search finds
+// then seldom gets ready. It is -1, so that the search has most jobs, if all findings are ready or
+// seem to be rare. The search may well show a rare one in a better run.
 func (s *State) urgency() int {
+	promising := func(f *Finding) bool { return s.urgent(f) && (f.Share > 0 || f.Missed < confirm) }
 	switch {
-	case !slices.ContainsFunc(s.Findings, s.urgent):
-		return -1
-	case s.lasts(s.For / 3):
+	case !s.lasts(s.For/3) && slices.ContainsFunc(s.Findings, s.urgent):
+		return 1
+	case slices.ContainsFunc(s.Findings, promising):
 		return 0
 	}
-	return 1
+	return -1
 }
 
 // lasts reports whether the hunt goes on for so long.

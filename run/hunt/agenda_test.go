@@ -1,0 +1,26 @@
+package hunt
+
+import (
+	"testing"
+	"time"
+)
+
+func TestUrgency(t *testing.T) {
+	for name, c := range map[string]struct {
+		finding *Finding
+		spent   time.Duration
+		want    int
+	}{
+		"new":                {&Finding{}, time.Minute, 0},
+		"rare":               {&Finding{Missed: 3}, time.Minute, -1},
+		"back after misses":  {&Finding{Missed: 3, Share: 0.75}, time.Minute, 0},
+		"rare, near the end": {&Finding{Missed: 3}, 50 * time.Minute, 1},
+		"ready":              {&Finding{Ready: true}, 50 * time.Minute, -1},
+	} {
+		c.finding.Runs = []int{1}
+		s := State{For: time.Hour, Spent: c.spent, Findings: []*Finding{c.finding}}
+		if got := s.urgency(); got != c.want {
+			t.Errorf("%s: the urgency is %d, want %d", name, got, c.want)
+		}
+	}
+}
