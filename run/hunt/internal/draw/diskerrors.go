@@ -24,12 +24,21 @@ func (l Lessons) aimDiskErrors(list steps) {
 	})
 }
 
-// often reports whether runs have shown a call more often than the starts of nodes explain.
+// often reports whether runs have shown a call more often than the starts of nodes explain. Those
+// may write much, but a log that is written with calls has a write for each fsync.
 func (l Lessons) often(call string) bool {
-	const least = 20 // in a run
-	return slices.ContainsFunc(l.Moments, func(m Moment) bool {
-		return strings.HasPrefix(m.Call, call+" ") && m.Count >= least*m.Runs
-	})
+	const least = 20
+	return l.perRun(call) >= max(least, l.perRun(cluster.CallFsync)/5)
+}
+
+// perRun returns how often a run makes a call to the files that get it most.
+func (l Lessons) perRun(call string) (most int) {
+	for _, m := range l.Moments {
+		if strings.HasPrefix(m.Call, call+" ") {
+			most = max(most, m.Count/max(1, m.Runs))
+		}
+	}
+	return most
 }
 
 // withRestarts restarts the nodes that have had a disk error, before the steps wait for them. A

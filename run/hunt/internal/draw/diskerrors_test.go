@@ -14,7 +14,7 @@ func TestAimDiskErrors(t *testing.T) {
 		fsyncs, writes int // in two runs
 		want           string
 	}{
-		{400, 6, "fsync"}, {6, 400, "write"}, {400, 400, "fsync write"}, {6, 6, "fsync write"},
+		{400, 6, "fsync"}, {4000, 80, "fsync"}, {6, 400, "write"}, {400, 400, "fsync write"}, {6, 6, "fsync write"},
 	} {
 		l := Lessons{Moments: []Moment{
 			{Kind: census.Kind{Call: "fsync log", Count: c.fsyncs}, Runs: 2},
