@@ -39,8 +39,8 @@
 //     one run in 16 may still have them. The same holds for disks that can fail, if the system does
 //     not start on them.
 //   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that came just
-//     before it. Files that are rewritten in place come first, then renames, then the rarest kinds
-//     (moments.go). Disk errors strike the calls that are frequent.
+//     before it. Renames and truncates come first, then the rarest kinds (moments.go). Disk errors
+//     strike the calls that are frequent.
 //
 // A run that ends early skips episodes and moments. They get their turn back.
 //
@@ -66,9 +66,9 @@
 // a recovery usually takes, the settings stay, and four whole runs are counted before the control.
 //
 // The examiner gets half of the jobs: three quarters in the last third of a hunt, and a quarter
-// while all findings are ready. It examines one finding for every two of its jobs, besides those
-// that wait for such a proof. It takes the findings that it can finish soonest, and changes to one
-// that is twice as quick.
+// while all findings are ready or seem to be rare. It examines one finding for every two of its
+// jobs, besides those that wait for such a proof. It takes the findings that it can finish soonest,
+// and changes to one that is twice as quick.
 //
 // Up to two of three runs of the search leave out a fault that a finding needs, so that other
 // causes can show. Until the finding is shrunk, that is a fault which all its runs have.

@@ -126,13 +126,12 @@ func (all moments) only(calls bool) moments {
 // turn it is, of these the ones that the shard owns, then the risky ones, and then the rare ones.
 func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	distance := func(m *moment) int { return shard.Distance(int(crc32.ChecksumIEEE([]byte(m.key())) >> 1)) }
-	risks := all.risks()
 	sorted := slices.SortedStableFunc(slices.Values(all), func(a, b *moment) int {
-		order := a.turn(risks[a]) - b.turn(risks[b])
+		order := a.turn() - b.turn()
 		if order == 0 && shard.Of > 1 {
 			order = distance(a) - distance(b)
 		}
-		return cmp.Or(order, risks[b]-risks[a], a.Count-b.Count)
+		return cmp.Or(order, b.risk()-a.risk(), a.Count-b.Count)
 	})
 	for _, m := range sorted {
 		own := draw.Moment(*m)
@@ -144,27 +143,13 @@ func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	return due
 }
 
-// The risks of moments.
-const (
-	renamed = 1 + iota
-	rewritten
-)
-
-// risks rates the moments at which crashes most often do harm; the others have 0. A file that is
-// rewritten in place is empty for an instant. A rename commits one file before the others.
-func (all moments) risks() map[*moment]int {
-	risks := make(map[*moment]int)
-	for _, m := range all {
-		name, files, _ := strings.Cut(m.Call, " ")
-		written := func(other *moment) bool { return other.Call == cluster.CallWrite+" "+files }
-		switch {
-		case m.After && name == cluster.CallTruncate && slices.ContainsFunc(all, written):
-			risks[m] = rewritten
-		case m.After && name == cluster.CallRename:
-			risks[m] = renamed
-		}
+// risk is 1 for the moments at which crashes most often do harm, and else 0. A rename commits one
+// file before the others, and a truncate drops data that may not be saved elsewhere yet.
+func (m *moment) risk() int {
+	if name, _, _ := strings.Cut(m.Call, " "); m.After && (name == cluster.CallRename || name == cluster.CallTruncate) {
+		return 1
 	}
-	return risks
+	return 0
 }
 
 func (m *moment) key() string { return fmt.Sprint(m.Line, "\n", m.Call, "\n", m.After) }
@@ -188,14 +173,8 @@ func (all *moments) merge(other moments) {
 
 // turn counts the attempts at a moment, and a miss twice. Two kinds begin one turn late: one that
 // may not come again, and one at which the files are mostly the same as at a neighbouring call.
-//
-// A file that is rewritten in place is worth a few misses, each with another cause.
-func (m *moment) turn(risk int) int {
-	const freeMisses = 3
+func (m *moment) turn() int {
 	turn := m.Tried + m.Missed
-	if risk == rewritten && m.Missed <= freeMisses {
-		turn = m.Tried - m.Missed
-	}
 	if m.Runs == 1 {
 		turn++
 	}

@@ -96,7 +96,7 @@ func TestMoments_Schedules(t *testing.T) {
 // A slow system has time for few moments, so the risky ones come before the rare ones.
 func TestMoments_RiskyFirst(t *testing.T) {
 	var shown census.Census
-	for count, call := range []string{"unlink old", "truncate lock", "rename epoch", "write state", "truncate state"} {
+	for count, call := range []string{"unlink old", "truncate state", "write state", "rename epoch"} {
 		shown.Kinds = append(shown.Kinds, &census.Kind{Call: call, Count: 1 + count, Causes: []census.Cause{{}}})
 	}
 	var all moments
@@ -107,28 +107,6 @@ func TestMoments_RiskyFirst(t *testing.T) {
 	}
 	if got, want := strings.Join(first, ", "), "truncate state true, rename epoch true, unlink old true"; got != want {
 		t.Errorf("the first moments are %s, want %s", got, want)
-	}
-}
-
-// Only a file that is rewritten in place stays first through a few misses.
-func TestMoments_Misses(t *testing.T) {
-	for call, want := range map[string]int{"truncate state": 4, "rename state": 1} {
-		var all moments
-		shown := census.Census{}
-		for _, c := range []string{call, "write state"} {
-			shown.Kinds = append(shown.Kinds, &census.Kind{Call: c, Count: 1, Causes: []census.Cause{{}}})
-		}
-		learnFrom(t, &all, shown)
-		tries := 0
-		for ; tries < 10 && all.due(draw.Shard{})[0].Call == call; tries++ {
-			until := all.due(draw.Shard{})[0].Until()
-			s := &scenario.Scenario{Nemesis: nemesis.Schedule{{Sequence: true, Steps: []nemesis.Step{{Until: until}}}}}
-			all.plan(s)
-			learnFromRun(t, &all, s, census.Census{Awaited: []history.Moment{{Until: until.String()}}})
-		}
-		if tries != want {
-			t.Errorf("%s was first %d times, want %d", call, tries, want)
-		}
 	}
 }
 

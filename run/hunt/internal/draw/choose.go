@@ -55,7 +55,7 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 		return Run{}, err
 	}
 	scopes := []Scope{Opening, Quick, Theme}
-	if n%GroupSize == 0 || n%2 == 0 && s.themeWaits(l.Turns) {
+	if n%GroupSize == 0 || n%2 == 0 && s.waits(Theme, l.Turns) { // a slow system has few runs
 		scopes = []Scope{Opening, Theme, Quick}
 	}
 	for _, scope := range scopes {
@@ -70,11 +70,10 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 	return run, err
 }
 
-// themeWaits reports whether a theme has yet to have its first turn. A slow system has few runs, so
-// every second one has a theme until then.
-func (s *Space) themeWaits(turns Turns) bool {
+// waits reports whether a recipe of a scope has yet to have its first turn.
+func (s *Space) waits(scope Scope, turns Turns) bool {
 	return slices.ContainsFunc(s.recipes, func(r *Recipe) bool {
-		return r.Scope == Theme && turns[r.Name].Due < firstRound && turns[r.Name].Unfit == ""
+		return r.Scope == scope && turns[r.Name].Due < firstRound && turns[r.Name].Unfit == ""
 	})
 }
 
@@ -181,11 +180,8 @@ func (d draft) wholeRun(r *Recipe) (*scenario.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	w.lessons.aimDiskErrors(join(written, w.beside))
-	if written = e.withRestarts(written); w.beside != nil {
-		return w.accept(written, e.withRestarts(w.beside))
-	}
-	return w.accept(written)
+	w.lessons.aimDiskErrors(written)
+	return w.accept(e.withRestarts(written))
 }
 
 // follow returns the steps of a recipe.
@@ -207,24 +203,19 @@ func (w *writer) follow(r *Recipe, e *episode) (steps, error) {
 	return written, nil
 }
 
-// accept returns the scenario in which these sequences run side by side, if the run can have them.
-func (w *writer) accept(sequences ...steps) (*scenario.Scenario, error) {
-	var schedule nemesis.Schedule
-	nests := len(sequences) > 1
-	for _, sequence := range sequences {
-		nests = nests || slices.ContainsFunc(sequence, func(s step) bool { return len(s.Meanwhile) > 0 })
-		// The first write shows what the system owes later. Without a command for the leader, the
-		// clients also start before the first election.
-		first := w.untilWritten()
-		if first != nil {
-			first[0].For = w.firstPatience() + w.base.Workload.Timeout
-		}
-		begin := max(min(w.beat, time.Second), w.lessons.Leader.Settle())
-		schedule = append(schedule, nemesis.Entry{At: begin, Sequence: true, Steps: join(first, sequence)})
-	}
-	if nests && w.Flat {
+// accept returns the scenario with a sequence, if the run can have it.
+func (w *writer) accept(sequence steps) (*scenario.Scenario, error) {
+	if w.Flat && slices.ContainsFunc(sequence, func(s step) bool { return len(s.Meanwhile) > 0 }) {
 		return nil, unfit("it has nested faults")
 	}
+	// The first write shows what the system owes later. Without a command for the leader, the
+	// clients also start before the first election.
+	first := w.untilWritten()
+	if first != nil {
+		first[0].For = w.firstPatience() + w.base.Workload.Timeout
+	}
+	begin := max(min(w.beat, time.Second), w.lessons.Leader.Settle())
+	schedule := nemesis.Schedule{{At: begin, Sequence: true, Steps: join(first, sequence)}}
 	if schedule.OnDisk() && (len(w.diskKinds()) == 0 || w.excludes(Disks)) {
 		return nil, unfit("it needs disks that can fail")
 	}

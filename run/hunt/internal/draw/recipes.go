@@ -69,8 +69,11 @@ func inGo() []*Recipe {
 		{Name: plainFaults, Scope: Opening, Weight: 1, write: (*episode).plainFaults,
 			About: "Each kind of fault has one run, in which it strikes the leader and then all nodes. " +
 				"It shows files that are rewritten without fsync, and other bugs that need only one fault."},
+		{Name: "rewrites", Scope: Opening, Weight: 1, write: (*episode).rewrites,
+			About: "Each file that is rewritten in place has one run, in which a node dies while that file is empty. " +
+				"It shows state that should have been replaced by a rename."},
 
-		{Name: mixed, Scope: Quick, Weight: 45, write: (*episode).mix,
+		{Name: mixed, Scope: Quick, Weight: 45, write: (*episode).mix, factor: whileEpisodesAreNew,
 			About: "Up to eight episodes in a row, or the same one again and again. Some meet idle or busy " +
 				"clients. After some, all nodes crash, which shows what the episode has left on their disks."},
 		{Name: "at-moments", Scope: Quick, Weight: 33, write: (*episode).atMoments, factor: whileMomentsAreNew,
@@ -91,8 +94,6 @@ func inGo() []*Recipe {
 		{Name: "failing-calls", Scope: Quick, Weight: 8, write: (*episode).failingCalls,
 			About: "Each kind of disk call that earlier runs have shown fails once, and the node restarts later. " +
 				"It shows compactions, snapshots and recoveries that delete old data although the new is not saved."},
-		{Name: "overlap", Scope: Quick, Weight: 3, write: (*episode).overlap,
-			About: "Episodes of links run beside episodes of nodes. Their faults overlap in ways that no episode has."},
 		{Name: "power-losses", Scope: Quick, Weight: 2, write: (*episode).powerLosses, factor: ifSystemIsSlow,
 			About: "Eight short power losses, of one node or of all, and half of them under full load. " +
 				"It shows writes that lack an fsync."},
@@ -132,6 +133,14 @@ func inGo() []*Recipe {
 			About: "Two to four leaders fail in a row, each after a few writes or none. " +
 				"It shows votes for a wrong log, and entries that are not replaced."},
 	}
+}
+
+// whileEpisodesAreNew doubles the weight until each episode has had a turn.
+func whileEpisodesAreNew(w *writer) float64 {
+	if w.waits(Episode, w.lessons.Turns) {
+		return 2
+	}
+	return 1
 }
 
 // whileMomentsAreNew halves the weight once the hunt has tried all moments that are due.

@@ -116,7 +116,7 @@ func TestThemes_Settings(t *testing.T) {
 	s := surveyed(t, store)
 	for theme, mark := range map[string]string{
 		"large-values": "largest-value", "torn-writes": "largest-value: 61440", "many-writes": "load: 2",
-		"broken-disks": "write-once: 20%",
+		"refused-write": "write-once: 20%",
 	} {
 		one := byRecipe(t, s, theme, Lessons{}, 1)
 		if text, err := one.Encode(); err != nil || !strings.Contains(string(text), mark) ||

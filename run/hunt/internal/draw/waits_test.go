@@ -57,11 +57,14 @@ workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, ti
 	}
 }
 
-// someCalls returns a disk call of maintenance, one of a recovery, and one of an election.
+// someCalls returns disk calls of maintenance, of a recovery and of an election.
 func someCalls() (all []Moment) {
 	for _, c := range []census.Cause{{Fault: "maintain: {}"}, {Fault: "kill: one", Lasted: time.Second, Recovery: true},
 		{Fault: "partition: [leader, rest]"}} {
 		all = append(all, Moment{Kind: census.Kind{Call: "rename new", Causes: []census.Cause{c}}, After: true})
+	}
+	for _, call := range []string{"truncate state", "write state"} {
+		all = append(all, Moment{Kind: census.Kind{Call: call, Causes: all[1].Causes}, After: true})
 	}
 	return all
 }

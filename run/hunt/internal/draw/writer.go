@@ -34,7 +34,6 @@ type writer struct {
 	election time.Duration // the beat of an election; 0: unknown
 	drift    float64       // of clocks, which the system tolerates
 	named    int           // how many steps have names
-	beside   steps         // a second sequence; nil: there is none
 	err      error         // the first bug in the recipe that writes now
 }
 
