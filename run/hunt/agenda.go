@@ -15,15 +15,23 @@ import (
 // looked for its control.
 func (f *Finding) ready() bool { return f.Ready || f.Examined }
 
+// shrinkable reports whether a finding is not ready, and has come back or may still do so.
+func (f *Finding) shrinkable() bool { return !f.ready() && (f.Share > 0 || f.Missed < lastCheck) }
+
 // next returns the free finding that the hunt can finish soonest. While any finding is urgent, it
-// takes only those. It is nil if all are examined, or if the time is too short to polish one.
+// takes only those, and polishing comes last. It is nil if all are examined, or if the time is too
+// short to polish one.
 func (s *State) next() *Finding {
 	const waves = 4 // of runs, for a smaller scenario and its control
 	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool {
 		return f.Examined || f.Ready && !s.lasts(waves*s.took(f))
 	})
-	if slices.ContainsFunc(open, s.urgent) {
-		open = slices.DeleteFunc(open, func(f *Finding) bool { return !s.urgent(f) })
+	gains := func(f *Finding) bool { return f.shrinkable() && s.lasts(waves*s.took(f)) }
+	for _, first := range []func(*Finding) bool{s.urgent, gains} {
+		if slices.ContainsFunc(open, first) {
+			open = slices.DeleteFunc(open, func(f *Finding) bool { return !first(f) })
+			break
+		}
 	}
 	open = slices.DeleteFunc(open, func(f *Finding) bool { return f.doing != "" })
 	if len(open) == 0 {
@@ -60,7 +68,7 @@ func (s *State) urgent(f *Finding) bool {
 	if f.stuck() && f.Stage <= counting && !s.lasts(stuckProof) {
 		return false
 	}
-	return !f.ready() && (f.Share > 0 || f.Missed < lastCheck) && s.lasts(s.left(f)/atOnce)
+	return f.shrinkable() && s.lasts(s.left(f)/atOnce)
 }
 
 // urgency is 1 if urgent findings are left in the last third of the hunt: what the search finds

@@ -24,3 +24,13 @@ func TestUrgency(t *testing.T) {
 		}
 	}
 }
+
+// Even a finding that will not be ready in time gains more than one that is only polished.
+func TestNext_PolishingComesLast(t *testing.T) {
+	ready := &Finding{Name: "ready", Anomalies: []string{"stale-read"}, Runs: []int{1}, Ready: true, Share: 1}
+	slow := &Finding{Name: "slow", Anomalies: []string{"lost-write"}, Runs: []int{2}, Took: time.Minute}
+	s := State{For: 5 * time.Minute, Findings: []*Finding{ready, slow}}
+	if s.urgent(slow) || s.next() != slow {
+		t.Errorf("the hunt examines %s; the slow one is urgent: %v", s.next().Name, s.urgent(slow))
+	}
+}
