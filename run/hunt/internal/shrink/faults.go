@@ -27,11 +27,16 @@ func (c *Candidate) FewerFaults(free func(path string) bool) iter.Seq[Change] {
 }
 
 // OnlySuspect returns the change that keeps only the faults around the suspect, if there are
-// others: those that its recipe wrote together with it, or else its episode.
+// others: those that its recipe wrote together with it. If the schedule does not show where
+// recipes end, it keeps its episode.
 func (c *Candidate) OnlySuspect() iter.Seq[Change] {
 	return c.changes(func(d *draft) []edit {
-		edits := append(d.onlyRecipe(), d.onlyEpisode()...)
-		return edits[:min(1, len(edits))]
+		for _, p := range d.places() {
+			if p.step().Until == nemesis.UntilRecovered {
+				return d.onlyRecipe()
+			}
+		}
+		return d.onlyEpisode()
 	})
 }
 

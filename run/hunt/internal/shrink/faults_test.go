@@ -214,3 +214,12 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {clock: {at: one, rate: 0.1
 		t.Errorf("%d changes leave only the clock, want 1", n)
 	}
 }
+
+// The faults of one recipe belong together, also if the scenario has no others.
+func TestOnlySuspect_OneRecipe(t *testing.T) {
+	now := ofSteps(t, "{pause: n1, for: 1s}, {until: written, within: 9s}, {kill: n1, for: 1s}, "+
+		"{until: recovered, within: 9s}")
+	for c := range now.OnlySuspect() {
+		t.Errorf("the hunt first tries it %s", c.What)
+	}
+}
