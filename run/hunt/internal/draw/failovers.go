@@ -23,7 +23,12 @@ func (e *episode) failovers() (all steps) {
 	const mostTries = 4
 	kinds := e.possible("kill", "partition", "pause")
 	kinds = kinds[:min(len(kinds), 2)]
-	i := slices.IndexFunc(kinds, e.opens)
+	i := slices.IndexFunc(kinds, func(kind string) bool {
+		if kind == "pause" { // it stands in for a partition, which the hunt may have begun to avoid
+			kind = "partition"
+		}
+		return e.opens(kind)
+	})
 	known := e.lessons.Leader
 	if i < 0 && !known.Known && known.Tries < mostTries && e.lessons.Running[Failovers] == 0 {
 		i = 0
