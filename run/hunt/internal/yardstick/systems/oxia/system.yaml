@@ -17,3 +17,6 @@ bugs:
   quick-restart:
     signs:
       - {anomalies: [no-recovery], with: [kill|restart|rolling-restart], without: [any-disk], message: node is not leader}
+  skipped-entry:
+    signs:
+      - {anomalies: [lost-write, stale-read], with: [disk-error], without: [any-power-loss], log: failed to append to wal}
