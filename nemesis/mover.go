@@ -33,6 +33,9 @@ type Promoter interface {
 // selfJoining is a Membership whose nodes may join when they start, without a request.
 type selfJoining interface{ JoinsByItself() bool }
 
+// asynchronous is a Membership whose success may only mean that a change has begun.
+type asynchronous interface{ Asynchronous() bool }
+
 // ErrUndone is in the error of a change that the system has acknowledged, but does not have.
 var ErrUndone = errors.New("the system has acknowledged")
 
@@ -176,6 +179,11 @@ func (m *mover) join(ctx context.Context) error {
 		m.Roster.update(m.node, func(s *seat) { s.accepted, s.answer, s.starts = accepted, answer, accepted || !promotes })
 	} else if promotes {
 		m.ask(ctx, func(ctx context.Context, at cluster.Node) error { return promoter.Promote(ctx, at, m.node) })
+	} else if m.onlyBegins() {
+		m.ask(ctx, func(ctx context.Context, at cluster.Node) error {
+			_, err := m.Members.Add(ctx, at, m.node)
+			return err
+		})
 	}
 	return m.down.change(nil, 0, func(held, _ []string) error {
 		if up, err := m.running(ctx, m.node); up || err != nil || slices.Contains(held, m.node) {
@@ -187,7 +195,7 @@ func (m *mover) join(ctx context.Context) error {
 
 // leave asks for the removal, unless the system has acknowledged it.
 func (m *mover) leave(ctx context.Context) {
-	if m.Roster.seat(m.node).accepted && !m.MayRejoin(m.node) {
+	if m.Roster.seat(m.node).accepted && !m.MayRejoin(m.node) && !m.onlyBegins() {
 		return
 	}
 	listed := false
@@ -205,7 +213,7 @@ func (m *mover) leave(ctx context.Context) {
 func (m *mover) undone(ctx context.Context) error {
 	s := m.Roster.seat(m.node)
 	adds := s.standing == joining
-	if !s.accepted || adds && (m.joinsByItself() || m.learns(ctx)) || !adds && m.MayRejoin(m.node) {
+	if !s.accepted || m.onlyBegins() || adds && (m.joinsByItself() || m.learns(ctx)) || !adds && m.MayRejoin(m.node) {
 		return nil
 	}
 	opposite, seen := m.listed(ctx, !adds)
@@ -230,6 +238,12 @@ func (m *mover) learns(ctx context.Context) bool {
 func (e *Env) joinsByItself() bool {
 	system, says := e.Members.(selfJoining)
 	return says && system.JoinsByItself()
+}
+
+// onlyBegins reports whether the system may drop a change that it has accepted.
+func (e *Env) onlyBegins() bool {
+	system, says := e.Members.(asynchronous)
+	return says && system.Asynchronous()
 }
 
 // MayRejoin reports whether a node may have joined again by itself since its removal. That needs a

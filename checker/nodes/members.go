@@ -26,7 +26,8 @@ func (c Lists) Check(_ context.Context, h *history.History) checker.Check {
 			Name: checker.WrongMembers, Ops: []int64{}, Focus: -1, Events: events,
 			Message: "Wrong members: " + what + "." + earlier(h, wrong[0].At),
 			Proof: "the system had acknowledged each change, or the lists of a majority had shown it. All faults were " +
-				"over, and the nodes had time to catch up.",
+				"over, and the nodes had time to catch up. If its answer only means that a change has begun, set " +
+				"cluster.members.async.",
 		}}}
 }
 

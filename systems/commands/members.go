@@ -39,6 +39,9 @@ func (m members) Add(ctx context.Context, at cluster.Node, node string) (string,
 // JoinsByItself reports whether the scenario has no request for an addition.
 func (m members) JoinsByItself() bool { return m.of.Add.IsZero() }
 
+// Asynchronous reports whether a success only means that the change has begun.
+func (m members) Asynchronous() bool { return m.of.Async }
+
 func (m members) Remove(ctx context.Context, at cluster.Node, node string) error {
 	_, err := act(ctx, at, m.of.Remove, node, "")
 	return err

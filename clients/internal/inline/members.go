@@ -19,6 +19,8 @@ type Members struct {
 	Remove Action         `yaml:"remove,omitempty"`
 	List   Action         `yaml:"list,omitempty"`
 	ID     templates.Text `yaml:"id,omitempty"` // how the list names a node
+	// Async is true if Add and Remove succeed before the change is committed.
+	Async bool `yaml:"async,omitempty"`
 }
 
 // Action is a command on a node, or a request to it.

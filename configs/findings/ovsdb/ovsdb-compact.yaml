@@ -23,6 +23,7 @@ cluster:
   members:
     remove: sh /ctl.sh kick tcp:{{.Member.Addr "peer"}}
     list: sh /ctl.sh list
+    async: true
 timeouts: {election: 1s}
 client: {exec: python3 -S client.py, operations: [read, write, cas, delete]}
 workload: {name: register, clients: 4, rate: 20/s, duration: 2m, stop: after-faults}

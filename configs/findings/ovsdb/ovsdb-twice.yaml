@@ -23,6 +23,7 @@ cluster:
   members:
     remove: sh /ctl.sh kick tcp:{{.Member.Addr "peer"}}
     list: sh /ctl.sh list
+    async: true
 timeouts: {election: 1s}
 client: {exec: python3 -S client.py, operations: [read, write, cas, delete]}
 workload: {name: register, clients: 3, rate: 20/s, keys: 1, mix: {read: 1, write: 1}, duration: 10m, timeout: 10s,

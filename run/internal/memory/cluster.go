@@ -28,6 +28,7 @@ type Cluster struct {
 	mu      sync.Mutex // guards the rest
 	nodes   map[string]*node
 	members []string
+	dropped bool // a change of the members
 	cut     []cluster.Link
 	log     []entry   // what is committed
 	term    uint64    // of the last election

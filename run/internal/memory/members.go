@@ -30,9 +30,11 @@ func (c *Cluster) Renew(_ context.Context, name string, r cluster.Renewal) (err 
 	return err
 }
 
-func (*system) Membership() nemesis.Membership { return members{} }
+func (s *system) Membership() nemesis.Membership { return members{s.Defects} }
 
-type members struct{}
+type members struct{ defects []string }
+
+func (m members) Asynchronous() bool { return slices.Contains(m.defects, beginsChanges) }
 
 func (members) List(ctx context.Context, at cluster.Node) (map[string]bool, error) {
 	votes := make(map[string]bool)
@@ -70,6 +72,8 @@ func change(ctx context.Context, at cluster.Node, do func(*Cluster) error) (fail
 			failed = nemesis.ErrDeclined
 		case !c.served(at.Name):
 			failed = errors.New("no answer")
+		case c.has(beginsChanges) && !c.dropped:
+			c.dropped = true
 		case !c.has(ignoresChanges):
 			failed = do(c)
 		}

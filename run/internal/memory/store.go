@@ -31,6 +31,7 @@ const (
 	slowCopies    = "slow-copies"    // no defect: the same until it has led for ten seconds in a row
 
 	declines       = "declines"        // no defect: it refuses all changes of its members
+	beginsChanges  = "begins-changes"  // no defect: it says that it only begins them, and drops the first
 	ignoresChanges = "ignores-changes" // it accepts them, and does nothing
 	revertsChanges = "reverts-changes" // a new leader goes back to the first members
 	restartForgets = "restart-forgets" // a restarted node lists the first members for good
@@ -43,7 +44,7 @@ const (
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
 	deposedLoads, wedged, writesHang, rottenKey,
-	leaderOnly, noFailover, declines, ignoresChanges, restartForgets, cannotStart,
+	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies}
 
 const (

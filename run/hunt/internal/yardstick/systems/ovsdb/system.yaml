@@ -1,6 +1,6 @@
 findings: ../../../../../../configs/findings/ovsdb
 debian: {openvswitch-common: 3.1.0}
-newer: ['cluster.maintenance={compact: ./image/ctl.sh compact}']
+newer: ['cluster.maintenance={compact: ./image/ctl.sh compact}', cluster.members.async=true]
 bugs:
   compact:
     finding: ovsdb-compact
