@@ -217,6 +217,7 @@ func (h *hunt) keepRetrial(r *retrial, t trial, isOwn bool) error {
 		Message: seen.Messages[r.Anomalies[0]], LastWords: seen.LastWords, After: seen.After, Took: t.took,
 		Shows: r.Anomalies, Needs: causes.Essential(fs.traits(r.scenario)), Failed: r.Found, Of: r.Runs,
 		Share: float64(r.Failed) / float64(r.Of), Stage: controlling, Ready: true, Split: true, Examined: true}
+	f.Needs = causes.WithoutFiles(f.Needs) // a user may write their patterns in another way
 	f.Aliases = causes.Consequences(f.Shows, f.Needs)
 	var err error
 	h.locked(func() {

@@ -132,9 +132,10 @@ func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
 	}
 }
 
-// traits returns what a cause may need of a scenario: the effects of its faults, and the paths of
-// the unusual settings that the hunt chose.
+// traits returns what a cause may need of a scenario: the effects of its faults, the files at
+// which they strike, and the paths of the unusual settings that the hunt chose.
 func (fs findings) traits(s *shrink.Candidate) []string {
 	usual := func(path string) bool { return !causes.MayCause(path) || !fs.Free(path) }
-	return append(causes.Effects(faults(s.Scenario)...), slices.DeleteFunc(s.Unusual(), usual)...)
+	settings := slices.DeleteFunc(s.Unusual(), usual)
+	return slices.Concat(causes.Effects(faults(s.Scenario)...), causes.Files(s.Scenario), settings)
 }

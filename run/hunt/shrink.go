@@ -82,7 +82,8 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 }
 
 // endStage ends a stage of shrinking, after which the scenario has these traits. A stuck system
-// keeps its settings: a smaller scenario would need minutes for another proof.
+// keeps its settings: a smaller scenario would need minutes for another proof. It needs no files,
+// because the error that it repeats already sets it apart.
 func (f *Finding) endStage(has []string) {
 	f.Needs = has
 	if f.Stage == shrinkingFaults {
@@ -90,7 +91,7 @@ func (f *Finding) endStage(has []string) {
 	}
 	f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
 	if f.stuck() {
-		f.Stage = counting
+		f.Stage, f.Needs = counting, causes.WithoutFiles(f.Needs)
 	}
 }
 

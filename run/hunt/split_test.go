@@ -84,3 +84,35 @@ func TestExamine_OneAnomaly(t *testing.T) {
 		})
 	}
 }
+
+// Kills at calls on two files lose writes. Those are two causes, unless a kill at any time does so.
+func TestExamine_TwoFiles(t *testing.T) {
+	killAt := func(call, file string) string {
+		return fmt.Sprintf("{until: {after: %s, files: %s}, within: 1s}, {kill: all, for: 1s}", call, file)
+	}
+	runs := []string{killAt("truncate", "state"), killAt("unlink", "key"), killAt("create", "key")}
+	for name, c := range map[string]struct {
+		anyTime bool
+		want    []string
+	}{
+		"at those calls": {false, []string{"[kill files.state] [1]", "[kill files.key] [2 3]"}},
+		"at any time":    {true, []string{"[kill] [1 2 3]"}},
+	} {
+		h := seenIn(t, buggy(func(s *scenario.Scenario, _, _ string) string {
+			if c.anyTime || s.Nemesis.OnDisk() {
+				return "lost-write"
+			}
+			return ""
+		}), runs...)
+		if err := h.examiner.examineAll(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, f := range h.state.Findings {
+			got = append(got, fmt.Sprint(f.Needs, f.Runs))
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: the findings are %q, want %q", name, got, c.want)
+		}
+	}
+}

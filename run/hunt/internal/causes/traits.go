@@ -9,7 +9,26 @@ import (
 )
 
 // A trait is something that a cause may need of a run: the effect of a fault, such as "kill", or
-// the path of a setting that has an unusual value, such as "workload.retry".
+// the path of a setting that has an unusual value, such as "workload.retry". The files at whose
+// calls a fault strikes count as a setting, such as "files.wal/*".
+
+const filesPrefix = "files."
+
+// Files returns a trait for each kind of file at whose calls the faults of a scenario strike.
+func Files(s *scenario.Scenario) (traits []string) {
+	s.Nemesis.Each(func(step *nemesis.Step) {
+		if m := step.Until.Moment(); m != nil && m.Files != "" && m.Files != "*" {
+			traits = append(traits, filesPrefix+m.Files)
+		}
+	})
+	slices.Sort(traits)
+	return slices.Compact(traits)
+}
+
+// WithoutFiles returns the traits that name no files.
+func WithoutFiles(traits []string) []string {
+	return slices.DeleteFunc(slices.Clone(traits), func(t string) bool { return strings.HasPrefix(t, filesPrefix) })
+}
 
 // Faults returns the kind of each fault of a scenario.
 func Faults(s *scenario.Scenario) (kinds []string) {
