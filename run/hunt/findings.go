@@ -151,19 +151,31 @@ func (fs findings) simplify(f *Finding) {
 	}
 }
 
-// simplest returns the first run of a finding, or a simpler one from which it has not started yet.
-// That has no other kinds of faults: they may have another cause.
+// simplest returns the first run of a finding, or an untried one that is simpler.
 func (fs findings) simplest(f *Finding) int {
-	seen, best := fs.state.Seen, f.Runs[0]
+	seen, first := fs.state.Seen, f.Runs[0]
+	if n, ok := fs.untried(f); ok && slices.Compare(seen[n].size(), seen[first].size()) < 0 {
+		return n
+	}
+	return first
+}
+
+// untried returns the simplest run of a finding from which it has not started yet. That run has no
+// other kinds of faults than the first one: they may have another cause.
+func (fs findings) untried(f *Finding) (best int, ok bool) {
+	seen, first := fs.state.Seen, f.Runs[0]
+	if seen[first] == nil {
+		return 0, false
+	}
 	faults := func(n int) []string { return causes.Strongest(seen[n].until(f.Anomalies[0])) }
-	for _, n := range f.Runs {
+	for _, n := range f.Runs[1:] {
 		if s := seen[n]; s != nil && !s.Fixed && slices.Contains(s.Anomalies, f.Anomalies[0]) &&
-			slices.Compare(s.size(), seen[best].size()) < 0 && causes.Subset(faults(n), faults(f.Runs[0])) &&
+			(!ok || slices.Compare(s.size(), seen[best].size()) < 0) && causes.Subset(faults(n), faults(first)) &&
 			exists(fs.runDir(n)) {
-			best = n
+			best, ok = n, true
 		}
 	}
-	return best
+	return best, ok
 }
 
 // merge makes a finding a part of one with the same cause.

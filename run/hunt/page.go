@@ -174,6 +174,9 @@ func (f *Finding) Often() string {
 	case !f.Examined && cameBack:
 		return fmt.Sprintf("%d of %d runs of its scenario find it. The hunt has not finished the smallest scenario "+
 			"and its control.", f.Failed, f.Of)
+	case !f.Examined && f.Missed > 0:
+		return fmt.Sprintf("Found after %v. The hunt has not yet found a scenario that shows it often.%s",
+			f.After.Round(time.Second), f.earlier())
 	case !f.Examined || f.Of == 0:
 		return fmt.Sprintf("Found after %v, and not repeated yet.%s", f.After.Round(time.Second), f.earlier())
 	case !cameBack && len(f.Runs) > 1:

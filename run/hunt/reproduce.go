@@ -43,9 +43,11 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 			}
 		}
 	}
+	if most.found < confirm-1 && e.tryAnother(f) {
+		return nil
+	}
 	untried := false
-	fresh := func(n int) bool { return e.state.Seen[n] == nil || !e.state.Seen[n].Fixed }
-	e.locked(func() { untried = slices.ContainsFunc(f.Runs[1:], fresh) })
+	e.locked(func() { untried = slices.ContainsFunc(f.Runs[1:], e.state.fresh) })
 	if most.found == 0 && untried { // another run of the finding has better chances
 		return e.cameBack(f, best, most)
 	}
@@ -57,6 +59,24 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 	}
 	return e.cameBack(f, s, t)
 }
+
+// tryAnother lets a finding start from another one of its runs, and reports whether it did. Their
+// schedules and settings differ, so one of them may fail far more often. If a few of them do not,
+// the anomaly is rare in all.
+func (e *examiner) tryAnother(f *Finding) (done bool) {
+	const mostStarts = 4
+	e.update(func() {
+		n, ok := e.untried(f)
+		if done = ok && len(slices.DeleteFunc(slices.Clone(f.Runs), e.state.fresh)) < mostStarts; done {
+			e.o.Say("%s is rare with the scenario of run %d; the hunt tries that of run %d", f.Name, f.Runs[0], n)
+			e.startFrom(f, n)
+		}
+	})
+	return done
+}
+
+// fresh reports whether no finding has started from a run.
+func (s *State) fresh(n int) bool { return s.Seen[n] == nil || !s.Seen[n].Fixed }
 
 // outdone reports whether the search has now shown a finding in a simpler and much shorter run.
 func (e *examiner) outdone(f *Finding) (yes bool) {

@@ -110,6 +110,22 @@ func TestComeBack_ShorterRun(t *testing.T) {
 	})
 }
 
+// The simplest run shows the anomaly only by chance, and a longer one always does.
+func TestComeBack_AnotherRun(t *testing.T) {
+	var chances atomic.Int64
+	system := buggy(func(s *scenario.Scenario, _, _ string) string {
+		if s.Nemesis[0].Steps[0].Fault.String() == "kill: all" || chances.Add(1) <= 2 {
+			return "lost-write"
+		}
+		return ""
+	})
+	h := seenIn(t, system, "{kill: n1, for: 1s}", "{kill: all, for: 1s}")
+	f := h.state.Findings[0]
+	if err := h.examiner.examineAll(t.Context()); err != nil || f.Runs[0] != 2 || f.Share != 1 || f.Control == "" {
+		t.Errorf("the finding is %+v; error: %v", f, err)
+	}
+}
+
 // A race comes back in three of four runs by luck, and then only at one kill in ten. No smaller
 // scenario shows it so often, but that does not mean that it needs the pause.
 func TestComeBack_Luck(t *testing.T) {

@@ -70,7 +70,7 @@ func (c *Candidate) Controls() iter.Seq[Change] {
 // InRounds returns the change that repeats the faults of a scenario, if one run takes so long. A
 // change of members or versions cannot be repeated.
 func (c *Candidate) InRounds(oneRun time.Duration) iter.Seq[Change] {
-	const fewest, most, together = 2, 10, 20 * time.Second
+	const fewest, most, together = 2, 10, time.Minute
 	rounds := min(max(int(together/max(oneRun, time.Second)), fewest), most)
 	return c.changes(func(d *draft) []edit {
 		if len(d.schedule) == 0 || d.hasRounds() || d.schedule.ChangesMembers() || d.schedule.Upgrades() {
