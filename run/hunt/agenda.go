@@ -15,8 +15,9 @@ import (
 // looked for its control.
 func (f *Finding) ready() bool { return f.Ready || f.Examined }
 
-// shrinkable reports whether a finding is not ready, and has come back or may still do so.
-func (f *Finding) shrinkable() bool { return !f.ready() && (f.Share > 0 || f.Missed < lastCheck) }
+// shrinkable reports whether a finding is not ready, and has come back or may still do so. Each
+// further run in which the search meets it makes up for a miss.
+func (f *Finding) shrinkable() bool { return !f.ready() && (f.Share > 0 || f.Missed < lastCheck+len(f.Runs)-1) }
 
 // next returns the free finding that the hunt can finish soonest. While any finding is urgent, it
 // takes only those, and polishing comes last. It is nil if all are examined, or if the time is too
@@ -72,12 +73,15 @@ func (s *State) urgent(f *Finding) bool {
 }
 
 // urgency is 1 if urgent findings are left in the last third of the hunt: what the search finds
-// then seldom gets ready. It is -1, so that the search has most jobs, if all findings are ready or
-// seem to be rare. The search may well show a rare one in a better run.
+// then seldom gets ready. The same holds once the search has tried all kinds of faults, and
+// findings pile up. It is -1, so that the search has most jobs, if all findings are ready or seem
+// to be rare. The search may well show a rare one in a better run.
 func (s *State) urgency() int {
+	const firstSearch, pile = 10 * time.Minute, 3
+	urgent := len(slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return !s.urgent(f) }))
 	promising := func(f *Finding) bool { return s.urgent(f) && (f.Share > 0 || f.Missed < confirm) }
 	switch {
-	case !s.lasts(s.For/3) && slices.ContainsFunc(s.Findings, s.urgent):
+	case urgent > 0 && !s.lasts(s.For/3), urgent >= pile && s.Spent > firstSearch:
 		return 1
 	case slices.ContainsFunc(s.Findings, promising):
 		return 0

@@ -25,6 +25,16 @@ func TestUrgency(t *testing.T) {
 	}
 }
 
+func TestUrgency_Pile(t *testing.T) {
+	pile := []*Finding{{Runs: []int{1}}, {Runs: []int{2}}, {Runs: []int{3, 4}, Missed: lastCheck}}
+	for spent, want := range map[time.Duration]int{9 * time.Minute: 0, 11 * time.Minute: 1} {
+		s := State{For: time.Hour, Spent: spent, Findings: pile}
+		if got := s.urgency(); got != want {
+			t.Errorf("after %v, the urgency is %d, want %d", spent, got, want)
+		}
+	}
+}
+
 // Even a finding that will not be ready in time gains more than one that is only polished.
 func TestNext_PolishingComesLast(t *testing.T) {
 	ready := &Finding{Name: "ready", Anomalies: []string{"stale-read"}, Runs: []int{1}, Ready: true, Share: 1}

@@ -49,26 +49,28 @@
 // A finding is ready after these steps:
 //
 //  1. Repeat its scenario, first only the episode that the proof points to. A race seldom comes
-//     back at once, so the scenario may get up to ten rounds of its faults.
+//     back at once, so the scenario may get up to ten rounds of its faults. If it stays rare, try
+//     the scenarios of up to three of its other runs.
 //  2. Remove faults and features of the workload while the anomaly comes back about as often.
-//  3. Reduce nodes, clients, keys, the rate and long times all at once.
-//  4. Find a control. It lacks faults, an entry of cluster.options or a feature of the workload,
+//  3. Find a control. It lacks faults, an entry of cluster.options or a feature of the workload,
 //     and has the same command, client and checks. It must be valid 5 to 30 times, because a
 //     scenario that fails one run in five often passes five in a row.
 //
 // When all findings are ready, each is polished:
 //
-//  5. Run the faults that were removed, in case they are a second cause.
-//  6. Reduce the settings one by one. A smaller scenario replaces the file only with its control.
-//  7. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario.
+//  4. Run the faults that were removed, in case they are a second cause.
+//  5. Reduce nodes, clients, keys, the rate and long times, first all at once. A smaller scenario
+//     replaces the file only with its control.
+//  6. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario.
 //
 // A run needs minutes to prove that a system does not come back. So shrinking waits only as long as
 // a recovery usually takes, the settings stay, and four whole runs are counted before the control.
 //
-// The examiner gets half of the jobs: three quarters in the last third of a hunt, and a quarter
-// while all findings are ready or seem to be rare. It examines one finding for every two of its
-// jobs, besides those that wait for such a proof. It takes the findings that it can finish soonest,
-// and changes to one that is twice as quick.
+// The examiner gets half of the jobs. It gets three quarters in the last third of a hunt, and after
+// ten minutes if three findings wait. It gets a quarter while all findings are ready or seem to be
+// rare. It examines one finding for every two of its jobs, besides those that wait for such a
+// proof. It takes the findings that it can finish soonest, and changes to one that is twice as
+// quick.
 //
 // Up to two of three runs of the search leave out a fault that a finding needs, so that other
 // causes can show. Until the finding is shrunk, that is a fault which all its runs have.

@@ -21,11 +21,11 @@ import (
 //  2. It removes faults and features. After each change the anomaly must come back about as often
 //     as before. If the result then fails only seldom, it came so far by luck, and step 1 begins
 //     once more. Afterwards the hunt knows what the finding needs.
-//  3. It tries once to reduce all settings in the same way.
-//  4. It looks for a control. The finding is then ready, and waits until the others are.
-//  5. It looks for a second cause among the faults that it has removed.
-//  6. It reduces the other settings. A smaller scenario counts only together with its control.
-//  7. It counts how often the result fails. If it never does, the first scenario returns. If it
+//  3. It looks for a control, of which step 2 has made the first runs. The finding is then ready,
+//     and waits until the others are.
+//  4. It looks for a second cause among the faults that it has removed.
+//  5. It reduces the settings. A smaller scenario counts only together with its control.
+//  6. It counts how often the result fails. If it never does, the first scenario returns. If it
 //     seldom does, the control needs more runs.
 type examiner struct {
 	findings
@@ -121,7 +121,7 @@ func (e *examiner) examine(ctx context.Context, f *Finding) error {
 		return e.testOthers(ctx, f)
 	case f.Share == 0:
 		return e.comeBack(ctx, f, now)
-	case f.awaitsControl() && (f.Stage > shrinkingSettings || len(f.Rejected) > 0):
+	case f.awaitsControl():
 		return e.control(ctx, f, now)
 	case f.Ready && !f.Split:
 		return e.split(ctx, f, f.Needs)

@@ -117,6 +117,32 @@ func TestExamine_QuickestFirst(t *testing.T) {
 	})
 }
 
+// A finding whose runs are only a little shorter lets those that have begun come to their end.
+func TestExamine_NoRunIsWasted(t *testing.T) {
+	system := buggy(on("split-brain", "pause"), on("lost-write", "kill"))
+	synctest.Test(t, func(t *testing.T) {
+		h := seenIn(t, system, "{pause: one, for: 1s}")
+		h.state.Seen[1].Took, h.state.Findings[0].Missed = time.Minute, 6
+		var ended []string
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			if !wait.For(ctx, time.Minute) {
+				return nil, ctx.Err()
+			}
+			ended = append(ended, faults(s)...)
+			return system(ctx, s, dir, on)
+		}
+		time.AfterFunc(50500*time.Millisecond, func() {
+			see(t, h, system, "{kill: one, for: 1s}")
+			h.locked(func() { h.state.Seen[2].Took = 40 * time.Second })
+		})
+		ctx, stop := context.WithTimeout(t.Context(), 150*time.Second)
+		defer stop()
+		if err := h.examiner.examineAll(ctx); err != nil || !slices.Equal(ended, []string{"pause", "kill"}) {
+			t.Errorf("the runs with %v came to their end; error: %v", ended, err)
+		}
+	})
+}
+
 // The runs that keep the fault are the first ones of the control, and those that adopt a scenario
 // are the first ones of its count.
 func TestExamine_Budget(t *testing.T) {
@@ -132,7 +158,7 @@ func TestExamine_Budget(t *testing.T) {
 	if err := h.examiner.examineAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if ready > 15 || runs > 25 || f.Failed != lastCheck || f.Control == "" {
+	if ready > 10 || runs > 28 || f.Failed != lastCheck || f.Control == "" {
 		t.Errorf("it is ready after %d runs, and examined after %d: %s", ready, runs, f.Often())
 	}
 }

@@ -146,11 +146,12 @@ func (e *examiner) repeat(
 		}
 	}()
 	for more(*t) > 0 && err == nil && !ended(ctx) {
-		if e.mustWait(f) {
+		yield, atOnce := e.mustWait(f)
+		if atOnce || yield && running == 0 {
 			return *t, errLater
 		}
 		changed := e.jobs.next()
-		if running < more(*t) && e.jobs.take(repeating) {
+		if !yield && running < more(*t) && e.jobs.take(repeating) {
 			err = e.catchUp(ctx)
 			go func(i int) { over <- e.try(needed, s, e.trialDir(f, i)) }(begun)
 			begun, running = begun+1, running+1
@@ -172,17 +173,18 @@ func (e *examiner) repeat(
 	return *t, err
 }
 
-// mustWait charges a finding for its time. It reports whether another finding needs its place now,
-// or has turned out to explain it.
-func (e *examiner) mustWait(f *Finding) (yes bool) {
+// mustWait charges a finding for its time. It reports whether another finding needs its place. The
+// runs that have begun may then finish, unless that finding has much shorter ones, or explains it.
+func (e *examiner) mustWait(f *Finding) (yield, atOnce bool) {
 	urgency, most := 0, e.jobs.steps()
 	e.locked(func() {
 		f.Spent, e.since = f.Spent+time.Since(e.since), time.Now()
-		yes = e.state.underway() >= most && e.state.outranked(f) || e.state.explaining(f) != nil
+		yield = e.state.underway() >= most && e.state.outranked(f)
+		atOnce = yield && 3*e.state.took(e.state.next()) <= e.state.took(f) || e.state.explaining(f) != nil
 		urgency = e.state.urgency()
 	})
 	e.jobs.urge(urgency)
-	return yes
+	return yield, atOnce
 }
 
 // try plays one repetition.

@@ -69,6 +69,9 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 		switch same := e.state.causes().Same(slices.Index(e.state.Findings, f), has); {
 		case same < 0:
 			f.endStage(has)
+			if now.Scenario.Nemesis.OnDisk() { // under other faults, these often have causes of their own
+				f.Aliases = union(f.Aliases, causes.Consequences(f.Shows, nil))
+			}
 		case f.Split:
 			e.merge(f, e.state.Findings[same])
 		default: // the other finding must not hide a second cause
@@ -127,12 +130,8 @@ func (e *examiner) attempt(ctx context.Context, f *Finding, c shrink.Change) err
 			f.narrow(attemptOf(c))
 		})
 	}
-	switch {
-	case err != nil:
-	case !done:
+	if err == nil && !done {
 		e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
-	case f.awaitsControl(): // the other settings can wait
-		return e.control(ctx, f, next)
 	}
 	return err
 }

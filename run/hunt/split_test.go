@@ -52,7 +52,7 @@ func TestExamine_OneAnomaly(t *testing.T) {
 		"shrinking meets a rare one": {func(kinds []string) bool {
 			if slices.Equal(kinds, []string{"partition"}) {
 				cuts++
-				return cuts == 1 || cuts > 8
+				return cuts == 1 || cuts > 3
 			}
 			return len(kinds) == 2
 		}, []string{"{kill: n2, meanwhile: [" + cut + "]}"}, []string{"[kill partition]", ofCut}},
@@ -113,6 +113,22 @@ func TestExamine_TwoFiles(t *testing.T) {
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: the findings are %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// Clients that meet lost data may only notice another order. That is no second cause if the disk
+// has lost the data.
+func TestExamine_Consequences(t *testing.T) {
+	for kind, want := range map[string]int{"power-loss": 1, "pause": 2} {
+		fault := fmt.Sprintf("{%s: all, for: 1s}", kind)
+		h := seenIn(t, buggy(on("lost-write", kind)), fault)
+		if err := h.examiner.examineAll(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		see(t, h, buggy(on("reordered", kind)), fault)
+		if all := h.state.Findings; len(all) != want || !slices.Contains(all[want-1].Anomalies, "reordered") {
+			t.Errorf("after a %s, the findings are %v", kind, described(h.state))
 		}
 	}
 }

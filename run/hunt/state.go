@@ -114,8 +114,8 @@ type Finding struct {
 	// Has are the kinds of faults and the settings of its scenario. It needs no others.
 	Has []string `json:"has,omitempty"`
 	// Needs are the kinds of faults and the settings that its scenario is known to need. Shows are
-	// the anomalies of that scenario, and Aliases those of the findings that were merged into this
-	// one.
+	// the anomalies of that scenario. Aliases are those that follow from them, and those of the
+	// findings that were merged into this one.
 	Needs   []string `json:"needs,omitempty"`
 	Shows   []string `json:"shows,omitempty"`
 	Aliases []string `json:"aliases,omitempty"`

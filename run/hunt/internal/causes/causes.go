@@ -11,8 +11,9 @@
 //   - Anomalies that differ only by the workload count as one, such as dirty-read and G1a.
 //   - A finding that needs a feature of the workload, such as retry, is matched by that alone.
 //     The size of values is no such feature.
-//   - A finding that needs a fault at a call on one file explains no run without that. Each file has
-//     its own code for saving it.
+//   - A finding that needs a fault at a call on one file explains no run without that. Each file
+//     has its own code for saving it.
+//   - A finding that loses writes through its disk also explains the Consequences of that loss.
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
 //   - If a system does not come back, its nodes mostly repeat an error. Two runs in which they
