@@ -17,7 +17,9 @@ func (f *Finding) ready() bool { return f.Ready || f.Examined }
 
 // shrinkable reports whether a finding is not ready, and has come back or may still do so. Each
 // further run in which the search meets it makes up for a miss.
-func (f *Finding) shrinkable() bool { return !f.ready() && (f.Share > 0 || f.Missed < lastCheck+len(f.Runs)-1) }
+func (f *Finding) shrinkable() bool {
+	return !f.ready() && (f.Share > 0 || f.Missed < lastCheck+len(f.Runs)-1)
+}
 
 // next returns the free finding that the hunt can finish soonest. While any finding is urgent, it
 // takes only those, and polishing comes last. It is nil if all are examined, or if the time is too

@@ -151,10 +151,11 @@ func (fs findings) simplify(f *Finding) {
 	}
 }
 
-// simplest returns the first run of a finding, or an untried one that is simpler.
+// simplest returns the first run of a finding, or an untried one that is simpler. A run whose
+// scenario has come back often stays: the simpler one may have a rarer cause.
 func (fs findings) simplest(f *Finding) int {
 	seen, first := fs.state.Seen, f.Runs[0]
-	if n, ok := fs.untried(f); ok && slices.Compare(seen[n].size(), seen[first].size()) < 0 {
+	if n, ok := fs.untried(f); ok && !f.Rechecked && slices.Compare(seen[n].size(), seen[first].size()) < 0 {
 		return n
 	}
 	return first

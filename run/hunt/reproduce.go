@@ -52,7 +52,10 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 		return e.cameBack(f, best, most)
 	}
 	s, t, err := e.sample(ctx, f, shrink.Change{Scenario: best.Scenario, What: "how rare it is"}, func(t tally) int {
-		return min(confirm-t.found, lastCheck-t.runs)
+		if t.found >= confirm {
+			return 0
+		}
+		return min(confirm, lastCheck-t.runs) // most will miss, so several run side by side
 	})
 	if err != nil {
 		return err

@@ -151,6 +151,28 @@ func TestComeBack_Luck(t *testing.T) {
 	}
 }
 
+// A broken disk always loses writes. A kill seldom does, but twice in a row whenever the hunt tries
+// it in that place. The finding keeps its disk, even when the search meets the simpler cause.
+func TestComeBack_LuckTwice(t *testing.T) {
+	var lucky atomic.Int64
+	h := seenIn(t, buggy(func(_ *scenario.Scenario, kind, _ string) string {
+		if kind == "broken-disk" {
+			lucky.Store(2)
+		} else if lucky.Add(-1) < 0 {
+			return ""
+		}
+		return "lost-write"
+	}), "{broken-disk: all, for: 1s}")
+	f := h.state.Findings[0]
+	if err := h.examiner.step(t.Context(), f); err != nil {
+		t.Fatal(err)
+	}
+	see(t, h, buggy(on("lost-write", "kill")), "{kill: all, for: 1s}")
+	if err := h.examiner.examineAll(t.Context()); err != nil || !slices.Contains(f.Needs, "broken-disk") {
+		t.Errorf("the finding is %+v; error: %v", f, err)
+	}
+}
+
 // For a while, a busy machine shows the anomaly without a fault. The finding gets its fault back.
 func TestComeBack_BusyMachine(t *testing.T) {
 	var calm atomic.Int64 // runs without faults

@@ -159,7 +159,7 @@ func (e *examiner) recheck(ctx context.Context, f *Finding, now *shrink.Candidat
 
 // asOften returns the scenario after a change, or nil unless it shows the anomaly about as often as
 // the first one, with some spare runs. A single run is not enough: the anomaly would become rarer
-// with each lucky step. The first two are enough while the faults shrink, because recheck follows.
+// with each lucky step. The first two are enough as long as recheck has yet to follow.
 func (e *examiner) asOften(
 	ctx context.Context, f *Finding, c shrink.Change, spare int,
 ) (*shrink.Candidate, tally, error) {
@@ -167,7 +167,7 @@ func (e *examiner) asOften(
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
 	e.locked(func() { e.ends.limit = e.state.patience(f) })
 	next, t, err := e.sample(ctx, f, c, func(t tally) int {
-		if f.Stage == shrinkingFaults && (t.runs < 2 || t.found == t.runs) {
+		if f.Stage == shrinkingFaults && !f.Rechecked && (t.runs < 2 || t.found == t.runs) {
 			return 2 - t.runs
 		}
 		return t.missing(enough, times+spare)
