@@ -17,7 +17,11 @@ nemesis:
   - at: 1s
     sequence:
       - partition: [leader, rest]
-        meanwhile: [{until: leader changed, within: 1m}, {wait: 1s}]
+        name: cut
+        meanwhile: # the clients of the old leader may all hang in appends, so the schedule reads there
+          - {until: leader changed, within: 1m}
+          - ask: {f: append, key: x, at: leader, retry: same-identity, timeout: 20s, expect: ok}
+          - ask: {f: read, key: x, at: nodes of cut, timeout: 3s}
       - {until: leader, within: 1m}
       - {kill: leader, for: 300ms}
       - {pause: db3, for: 300ms}
