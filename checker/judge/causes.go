@@ -14,6 +14,9 @@ import (
 // A sentence names at most this many faults and changes of leader.
 const mostCauses, mostLeaders = 3, 2
 
+// copyTime is how long after its answer a write may still be on one node alone, in most systems.
+const copyTime = 200 * time.Millisecond
+
 // Causes returns the faults that may have caused an anomaly, the likeliest first: those that were
 // active between the last write of its proof, or its suspect, and the wrong operation. If there is
 // none, it is the last fault before them. The history does not prove that any of them is the
@@ -42,14 +45,17 @@ func Causes(h *history.History, a checker.Anomaly) []*history.FaultLife {
 		return before
 	}
 	rank := func(f *history.FaultLife) int {
-		r := f.Resolved()
+		r, lost, written := f.Resolved(), a.Name == checker.LostWrite, max(from, write.ReturnTime)
 		switch cuts := len(r.Groups)+len(r.Cut) > 0; {
-		case a.Name == checker.LostWrite && (forgets(r) || cuts && f.ActiveBetween(from, max(from, write.ReturnTime))):
+		case lost && cuts && f.ActiveBetween(from, written),
+			lost && forgets(r) && (f.Start <= written+copyTime || 2*len(r.Nodes) > len(h.Header.Nodes)):
 			return 0
-		case slices.Contains(r.Nodes, node) || cuts:
+		case lost && forgets(r): // the other nodes should have had the write
 			return 1
+		case slices.Contains(r.Nodes, node) || cuts:
+			return 2
 		}
-		return 2
+		return 3
 	}
 	slices.SortStableFunc(during, func(f, g *history.FaultLife) int { return cmp.Compare(rank(f), rank(g)) })
 	return during

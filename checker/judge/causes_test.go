@@ -59,3 +59,30 @@ func TestShowCauses(t *testing.T) {
 		}
 	}
 }
+
+// A hunt repeats the first cause alone, so a wrong one costs it minutes.
+func TestCauses_LostWrite(t *testing.T) {
+	const s = time.Second
+	outage := func(id int, at time.Duration, nodes ...string) history.FaultLife {
+		return history.FaultLife{F: "power-loss", ID: id, Start: at, Active: at, End: at + s, Healed: at + s,
+			Events: []history.Fault{{Nodes: nodes}}}
+	}
+	for name, c := range map[string]struct {
+		first, second history.FaultLife
+		want          int
+	}{
+		"all nodes after one":         {outage(1, 2*s, "n1"), outage(2, 5*s, "n1", "n2", "n3"), 2},
+		"one node right at the write": {outage(1, s+s/100, "n1"), outage(2, 5*s, "n1", "n2", "n3"), 1},
+		"one node twice":              {outage(1, 2*s, "n1"), outage(2, 5*s, "n2"), 1},
+		"a majority twice":            {outage(1, 2*s, "n1", "n3"), outage(2, 5*s, "n1", "n2", "n3"), 1},
+	} {
+		h := &history.History{Faults: []history.FaultLife{c.first, c.second}, Operations: []history.Operation{
+			{Call: 0, F: history.Write, Node: "n1", ReturnTime: s}, {Call: 2, F: history.Read, Node: "n2", CallTime: 9 * s},
+		}}
+		h.Header.Nodes = []string{"n1", "n2", "n3"}
+		got := Causes(h, checker.Anomaly{Name: checker.LostWrite, Ops: []int64{0, 2}, Focus: 2})
+		if got[0].ID != c.want {
+			t.Errorf("%s: the likeliest cause is fault %d, want %d", name, got[0].ID, c.want)
+		}
+	}
+}
