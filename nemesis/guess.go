@@ -11,6 +11,7 @@ import (
 
 	"schism/clock"
 	"schism/cluster"
+	"schism/history"
 )
 
 // GuessLeaders returns the Leadership of a system that does not say who leads. A leader talks to
@@ -33,6 +34,9 @@ type guess struct {
 
 // trafficWindow is long enough to contain a few writes, or a heartbeat of most systems.
 const trafficWindow = 120 * time.Millisecond
+
+// quietWindows is how often the other nodes must be silent before the guess may be a coordinator.
+const quietWindows = 8
 
 func (g *guess) Leader(ctx context.Context) (string, error) {
 	leader, _, err := g.estimate(ctx)
@@ -61,7 +65,7 @@ func (g *guess) estimate(ctx context.Context) (leader, former string, err error)
 	if g.turn.Acquire(ctx, 1) == nil {
 		defer g.turn.Release(1)
 	}
-	for ; ctx.Err() == nil; clock.Sleep(ctx, conditionPoll) {
+	for windows := 0; ctx.Err() == nil; clock.Sleep(ctx, conditionPoll) {
 		able := g.candidates(ctx)
 		isAble := func(node string) bool { return slices.Contains(able, node) }
 		if g.leader != "" && !isAble(g.leader) && !slices.ContainsFunc(g.writers(), isAble) {
@@ -72,6 +76,9 @@ func (g *guess) estimate(ctx context.Context) (leader, former string, err error)
 		sent, err := meter.Traffic(ctx, trafficWindow)
 		if err != nil && ctx.Err() == nil {
 			return "", "", fmt.Errorf("cannot guess the leader: %w", err)
+		}
+		if windows++; windows <= quietWindows {
+			able = withoutCoordinators(g.env.Layout, able)
 		}
 		if leader := busiest(g.env.cuts.free(cluster.AllLinks(able)), sent, g.writers()); leader != "" {
 			if leader != g.leader {
@@ -93,6 +100,18 @@ func (g *guess) candidates(ctx context.Context) []string {
 		return able
 	}
 	return slices.DeleteFunc(holders, func(node string) bool { return e.down.holds(node) || e.paused.holds(node) })
+}
+
+// withoutCoordinators leaves out the groups of nodes that serve no clients, if another group does.
+// A coordinator watches all nodes, so between two writes it has more traffic than the leader.
+func withoutCoordinators(l history.Layout, nodes []string) []string {
+	l.DataAt = slices.DeleteFunc(slices.Clone(l.DataAt), func(group []string) bool {
+		return !slices.ContainsFunc(group, l.Serves)
+	})
+	if rest := l.Holding(nodes); len(rest) > 1 { // a single node has no traffic to compare
+		return rest
+	}
+	return nodes
 }
 
 // busiest returns the node with the most traffic on these links, or "" if they carry none. Two

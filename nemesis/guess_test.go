@@ -1,9 +1,11 @@
 package nemesis
 
 import (
+	"slices"
 	"testing"
 
 	"schism/cluster"
+	"schism/history"
 )
 
 func TestBusiest(t *testing.T) {
@@ -24,6 +26,24 @@ func TestBusiest(t *testing.T) {
 		}
 		if got := busiest(links, sent, c.writers); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestWithoutCoordinators(t *testing.T) {
+	all := cluster.Names(4)
+	for name, c := range map[string]struct {
+		clientsAt, want []string
+	}{
+		"a coordinator":             {all[:3], all[:3]},
+		"a replica without clients": {all[:1], all[:3]},
+		"clients at all nodes":      {nil, all},
+		"clients at a proxy":        {[]string{"proxy"}, all},
+		"clients at a single node":  {all[3:], all},
+	} {
+		l := history.Layout{ClientsAt: c.clientsAt, DataAt: [][]string{all[:3], all[3:]}}
+		if got := withoutCoordinators(l, all); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
 }
