@@ -48,29 +48,32 @@ func lastFault(past *history.History) (end time.Duration) {
 }
 
 // repeatedErrors returns the error that each node repeats most at the end of a run, without its
-// values. If only some nodes have not come back, the others do not count. An error also does not
-// count if it ended before the log had the size in from.
-func repeatedErrors(dir string, past *history.History, from map[string]int64) (kinds []string) {
-	var all, stuck []string
+// values. If the nodes that have not come back repeat errors, the others do not count. An error
+// also does not count if it ended before the log had the size in from.
+func repeatedErrors(dir string, past *history.History, from map[string]int64) []string {
+	var nodes, ofAll, ofStuck []string
 	folders, _ := os.ReadDir(filepath.Join(dir, "nodes")) // without logs, the faults alone decide
 	for _, folder := range folders {
-		all = append(all, folder.Name())
-		if slices.ContainsFunc(past.NotRecovered, func(x history.Exit) bool { return x.Node == folder.Name() }) {
-			stuck = append(stuck, folder.Name())
-		}
+		nodes = append(nodes, folder.Name())
 	}
-	if len(stuck) == 0 {
-		stuck = all
-	}
-	for _, node := range stuck {
-		end := slices.DeleteFunc(logtime.End(os.DirFS(dir), node, all), func(e logtime.Ending) bool {
+	for _, node := range nodes {
+		end := slices.DeleteFunc(logtime.End(os.DirFS(dir), node, nodes), func(e logtime.Ending) bool {
 			return e.Offset < from[logline.File("", node)]
 		})
-		if line, ok := logtime.MostRepeated(end); ok {
-			kinds = union(kinds, []string{logline.Kind(errorOf(line.Text), all...)})
+		line, ok := logtime.MostRepeated(end)
+		if !ok {
+			continue
+		}
+		kind := []string{logline.Kind(errorOf(line.Text), nodes...)}
+		ofAll = union(ofAll, kind)
+		if slices.ContainsFunc(past.NotRecovered, func(x history.Exit) bool { return x.Node == node }) {
+			ofStuck = union(ofStuck, kind)
 		}
 	}
-	return kinds
+	if len(ofStuck) > 0 {
+		return ofStuck
+	}
+	return ofAll
 }
 
 var errorField = lazy.Regexp(`\berr(?:or)?(?:=|": ?)"((?:[^"\\]|\\.)+)"`)

@@ -115,8 +115,26 @@ func TestStuck_RepeatedErrors(t *testing.T) {
 	for _, f := range h.state.Findings {
 		runs = append(runs, len(f.Runs))
 	}
-	if !slices.Equal(runs, []int{3, 1, 2}) {
-		t.Errorf("the findings have %v runs, want 3, 1 and 2", runs)
+	if !slices.Equal(runs, []int{2, 1, 2, 1}) {
+		t.Errorf("the findings have %v runs, want 2, 1, 2, and 1 without an error", runs)
+	}
+}
+
+// Nodes that wait for their coordinator may log nothing. Then its error names the cause.
+func TestRepeatedErrors_OtherNodes(t *testing.T) {
+	dir := t.TempDir()
+	for node, line := range map[string]string{"n1": "INFO tick", "n2": `ERROR err="torn"`, "n3": `ERROR err="unknown"`} {
+		log := logline.File(dir, node)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(log), 0o755),
+			os.WriteFile(log, []byte(strings.Repeat(line+"\n", 3)), 0o644)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for stuck, want := range map[string][]string{"n1": {"torn", "unknown"}, "n2": {"torn"}} {
+		past := &history.History{NotRecovered: []history.Exit{{Node: stuck}}}
+		if got := repeatedErrors(dir, past, nil); !slices.Equal(got, want) {
+			t.Errorf("%s is stuck: got %q, want %q", stuck, got, want)
+		}
 	}
 }
 

@@ -17,7 +17,8 @@
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
 //   - If a system does not come back, its nodes mostly repeat an error. Two runs in which they
-//     repeat only different ones have different causes. An outage in such a run has the same cause.
+//     repeat only different ones have different causes, and so has a run in which they repeat
+//     none. An outage in such a run has the same cause.
 //   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
 //     fault with its scenario. They move on when it turns out to need what they lack.
 //   - A finding that needs a kill gets runs with a power loss only after one of them has shrunk to
@@ -147,13 +148,13 @@ func (fs Findings) Cause(anomaly string, in *Sighting) int {
 }
 
 // stuckOtherwise reports whether a system has not come back in a run, and repeats other errors
-// than in the first run of the finding.
+// than in the first run of the finding. Silence differs from any error.
 func (fs Findings) stuckOtherwise(f Finding, anomaly string, in *Sighting) bool {
-	if anomaly != checker.NoRecovery || in == nil || len(in.Repeats) == 0 || len(f.Runs) == 0 {
+	if anomaly != checker.NoRecovery || in == nil || len(f.Runs) == 0 {
 		return false
 	}
 	first := fs.Seen(f.Runs[0])
-	return first != nil && len(first.Repeats) > 0 && !Overlap(first.Repeats, in.Repeats)
+	return first != nil && len(first.Repeats)+len(in.Repeats) > 0 && !Overlap(first.Repeats, in.Repeats)
 }
 
 // mayHide reports whether a run has a harsher fault than the finding needs, and no run with that

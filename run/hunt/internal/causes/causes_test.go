@@ -88,3 +88,27 @@ func TestConsequences(t *testing.T) {
 		}
 	}
 }
+
+// A system that is stuck in silence neither hides one that repeats an error, nor hides behind it.
+func TestCause_Stuck(t *testing.T) {
+	stuck := func(errors string) *Sighting {
+		return &Sighting{Anomalies: []string{"no-recovery"}, Has: []string{"kill"}, Repeats: strings.Fields(errors)}
+	}
+	for _, c := range []struct {
+		first, later string
+		same         bool
+	}{
+		{"", "", true},
+		{"corrupt refused", "corrupt", true},
+		{"corrupt", "leaderless", false},
+		{"", "corrupt", false},
+		{"corrupt", "", false},
+	} {
+		first := stuck(c.first)
+		fs := Findings{[]Finding{{Anomalies: first.Anomalies, Has: first.Has, Runs: []int{1}}},
+			func(int) *Sighting { return first }}
+		if got := fs.Cause("no-recovery", stuck(c.later)) == 0; got != c.same {
+			t.Errorf("the errors [%s] and [%s] have the same cause: %t, want %t", c.first, c.later, got, c.same)
+		}
+	}
+}
