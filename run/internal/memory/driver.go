@@ -30,7 +30,7 @@ type client struct{ to cluster.Node }
 func (client) Close() {}
 
 func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
-	hangs := false
+	hangs, again := false, false
 	err := ask(ctx, cl.to, func(c *Cluster, n *node) {
 		if c.has(loadDelays) && c.term > 0 {
 			c.vacant = time.Now()
@@ -46,12 +46,21 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 			a = workload.Answer{Kind: history.Fail, Error: "wrong checksum"}
 		case c.served(cl.to.Name):
 			a = c.serve(cl.to.Name, op)
+		case op.F == history.Write && c.has(forwardsAgain) && c.heard(cl.to.Name):
+			a, again = c.serve(c.leader, op), true
 		case op.F == history.Read && c.has(staleReads):
 			a = ok(n.data.read(op.Key))
 		default:
 			a = workload.Answer{Kind: history.Fail, Error: "no leader"}
 		}
 	})
+	for again && err == nil {
+		err = ask(ctx, cl.to, func(c *Cluster, _ *node) {
+			if c.served(cl.to.Name) {
+				a, again = c.serve(cl.to.Name, op), false
+			}
+		})
+	}
 	if hangs {
 		<-ctx.Done()
 		err = ctx.Err()

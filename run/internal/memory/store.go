@@ -21,6 +21,7 @@ const (
 	deposedLoads  = "deposed-loads"  // no defect: it applies nothing for loadTime
 	deposedSkips  = "deposed-skips"  // it skips the entries that it has missed
 	deposedDead   = "deposed-dead"   // it holds nothing more and never votes, but forwards requests
+	forwardsAgain = "forwards-again" // a follower that missed the answer sends a write again
 	loadDelays    = "load-delays"    // each request of a client puts an election off
 	wedged        = "wedged"         // all leaders but the first refuse writes
 	rottenKey     = "rotten-key"     // after a failover, no node can read the key x
@@ -43,7 +44,7 @@ const (
 )
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
-	deposedLoads, wedged, writesHang, rottenKey,
+	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies}
 
@@ -123,6 +124,11 @@ func (c *Cluster) hasMajority(name string) bool {
 // served reports whether a node talks with a leader that has a majority.
 func (c *Cluster) served(name string) bool {
 	return c.leader != "" && c.talk(c.leader, name) && c.nodes[name].joins() && slices.Contains(c.members, name)
+}
+
+// heard reports whether the leader gets the messages of a node.
+func (c *Cluster) heard(name string) bool {
+	return c.leader != "" && !slices.Contains(c.cut, cluster.Link{From: name, To: c.leader})
 }
 
 // candidate returns the first of the nodes with a majority that have applied most, or "".

@@ -74,6 +74,18 @@ func TestThemes_Find(t *testing.T) {
 	}
 }
 
+// One run shows a follower that sends a write again, although the workload has only registers.
+func TestThemes_LoneForward(t *testing.T) {
+	for defect, want := range map[string]checker.Verdict{"forwards-again": checker.Invalid, "": checker.Valid} {
+		in := surveyOf(t, Base{Without: allBut("kill", "load", "one-way"), Set: []string{"timeouts.election=300ms"},
+			Text: inMemory(t, "memory", defect).Text})
+		r, _ := runInMemory(t, byRecipe(t, in, "lone-forward", Lessons{}, 1))
+		if r.Verdict != want || slices.Contains(r.Found(), checker.DuplicateApply) != (want == checker.Invalid) {
+			t.Errorf("with the defects [%s], the run is %v with %v: %q", defect, r.Verdict, r.Found(), r.Why)
+		}
+	}
+}
+
 // Without a command for the leader, a node that follows no more shows when the others need it. Only
 // a system that elects leaders may be blamed for that.
 func TestThemes_EachFollows(t *testing.T) {

@@ -1,8 +1,10 @@
 # A node restarts during a short cut, so the others see no connection close, as after a reboot. It
 # shows nodes that still rely on what its old process knew, such as that it leads.
-weight: 6
+weight: 2
+set: {}
+times: 8 # a round needs no failover, so it is short even on a slow system
 steps:
-  - partition: [$nodes, rest]
+  - partition: [$(one|one|$nodes), rest]
     name: silent
     at-once: true
     meanwhile: [{$crash: nodes of silent, for: 10ms}]
