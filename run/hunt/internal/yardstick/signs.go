@@ -17,7 +17,7 @@ import (
 // sign describes the runs that show a bug. README.md describes the fields.
 type sign struct {
 	Anomalies, With, Without []string
-	Log, Message             *regexp.Regexp
+	Log, Unlogged, Message   *regexp.Regexp
 }
 
 // groups are names for several kinds of faults.
@@ -47,14 +47,19 @@ func (s sign) fits(a checker.Anomaly, faults []string, run string) bool {
 	struck := func(text string) bool {
 		return slices.ContainsFunc(kinds(text), func(kind string) bool { return slices.Contains(faults, kind) })
 	}
-	logs, _ := filepath.Glob(history.RunDir(run).NodeLog("*"))
 	return slices.Contains(s.Anomalies, a.Name) && !slices.ContainsFunc(s.Without, struck) &&
 		!slices.ContainsFunc(s.With, func(text string) bool { return !struck(text) }) &&
 		(s.Message == nil || s.Message.MatchString(a.Message)) &&
-		(s.Log == nil || slices.ContainsFunc(logs, func(log string) bool {
-			text, _ := os.ReadFile(log)
-			return slices.ContainsFunc(bytes.Split(text, []byte("\n")), s.Log.Match)
-		}))
+		(s.Log == nil || logged(run, s.Log)) && (s.Unlogged == nil || !logged(run, s.Unlogged))
+}
+
+// logged reports whether the log of a node has such a line.
+func logged(run string, line *regexp.Regexp) bool {
+	logs, _ := filepath.Glob(history.RunDir(run).NodeLog("*"))
+	return slices.ContainsFunc(logs, func(log string) bool {
+		text, _ := os.ReadFile(log)
+		return slices.ContainsFunc(bytes.Split(text, []byte("\n")), line.Match)
+	})
 }
 
 // shownBy returns the names of the anomalies of a run that fit the bug's signs.

@@ -67,6 +67,8 @@ func TestShownBy(t *testing.T) {
 		{sign{Anomalies: []string{"lost-write"}}, "read", false},
 		{sign{Anomalies: stale, Log: regexp.MustCompile("^log .* torn$")}, "read", true},
 		{sign{Anomalies: stale, Log: regexp.MustCompile("panic")}, "read", false},
+		{sign{Anomalies: stale, Unlogged: regexp.MustCompile("torn")}, "read", false},
+		{sign{Anomalies: stale, Unlogged: regexp.MustCompile("panic")}, "read", true},
 		{sign{Anomalies: stale, Message: regexp.MustCompile("old x")}, "read", true},
 		{sign{Anomalies: stale, Message: regexp.MustCompile("old y")}, "read", false},
 	} {

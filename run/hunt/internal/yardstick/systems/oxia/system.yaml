@@ -16,7 +16,11 @@ bugs:
         log: "data server instance id mismatch"
   quick-restart:
     signs:
-      - {anomalies: [no-recovery], with: [kill|restart|rolling-restart], without: [any-disk], message: node is not leader}
+      - anomalies: [no-recovery]
+        with: [kill|restart|rolling-restart]
+        without: [any-disk]
+        message: node is not leader
+        unlogged: instance id mismatch|unknown encoding sort type # those bugs also leave no leader
   skipped-entry:
     signs:
       - {anomalies: [lost-write, stale-read], with: [disk-error], without: [any-power-loss], log: failed to append to wal}
