@@ -51,7 +51,9 @@
 //  1. Repeat its scenario, first only the episode that the proof points to. A race seldom comes
 //     back at once, so the scenario may get up to ten rounds of its faults. If it stays rare, try
 //     the scenarios of up to three of its other runs.
+//     An anomaly that never comes back stays a finding, because its run proves it.
 //  2. Remove faults and features of the workload while the anomaly comes back about as often.
+//     If the result fails only seldom, it came so far by luck, and step 1 begins once more.
 //  3. Find a control. It lacks faults, an entry of cluster.options or a feature of the workload,
 //     and has the same command, client and checks. It must be valid 5 to 30 times, because a
 //     scenario that fails one run in five often passes five in a row.
@@ -61,7 +63,8 @@
 //  4. Run the faults that were removed, in case they are a second cause.
 //  5. Reduce nodes, clients, keys, the rate and long times, first all at once. A smaller scenario
 //     replaces the file only with its control.
-//  6. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario.
+//  6. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario. If few do,
+//     the control needs more runs.
 //
 // A run needs minutes to prove that a system does not come back. So shrinking waits only as long as
 // a recovery usually takes, the settings stay, and four whole runs are counted before the control.

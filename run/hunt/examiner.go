@@ -14,19 +14,7 @@ import (
 
 // examiner improves the findings of a hunt, step by step, while the search goes on. It saves the
 // state after each step, so a resumed hunt loses little. Each step has its own copy of the
-// examiner.
-//
-//  1. It looks for a scenario that shows the anomaly often. An anomaly that does not come back is
-//     still a finding, because its run proves it.
-//  2. It removes faults and features. After each change the anomaly must come back about as often
-//     as before. If the result then fails only seldom, it came so far by luck, and step 1 begins
-//     once more. Afterwards the hunt knows what the finding needs.
-//  3. It looks for a control, of which step 2 has made the first runs. The finding is then ready,
-//     and waits until the others are.
-//  4. It looks for a second cause among the faults that it has removed.
-//  5. It reduces the settings. A smaller scenario counts only together with its control.
-//  6. It counts how often the result fails. If it never does, the first scenario returns. If it
-//     seldom does, the control needs more runs.
+// examiner. The package comment lists the steps.
 type examiner struct {
 	findings
 	host
