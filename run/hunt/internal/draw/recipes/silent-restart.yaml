@@ -4,7 +4,7 @@ weight: 2
 set: {}
 times: 8 # a round needs no failover, so it is short even on a slow system
 steps:
-  - partition: [$(one|one|$nodes), rest]
+  - partition: [$(one|$nodes), rest]
     name: silent
     at-once: true
-    meanwhile: [{$crash: nodes of silent, for: 10ms}]
+    meanwhile: [{kill: nodes of silent, for: 10ms}] # the bugs of a power loss would end the run first
