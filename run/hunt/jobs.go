@@ -50,11 +50,12 @@ func (j *jobs) share(u use) int {
 	return j.size
 }
 
-// steps returns how many findings the repetitions can serve at a time. Most steps have two runs.
+// steps returns how many findings the repetitions can serve at a time. Most steps have two runs,
+// and one of them often takes much longer.
 func (j *jobs) steps() int {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return max(1, j.share(repeating)/2)
+	return 1 + j.share(repeating)/2
 }
 
 // urge sets the urgency.
@@ -69,13 +70,14 @@ func (j *jobs) urge(urgency int) {
 
 // take takes a job if one is free. A run of the search may keep its job for minutes, and each step
 // of a finding would wait for that. So if the size follows the machine, repetitions may exceed it a
-// little until the search has given way.
+// little until the search has given way. The runs of one step never wait for that: the size may
+// have fallen far below what the search holds.
 func (j *jobs) take(u use) (ok bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	size := j.size
 	if u == repeating && j.elastic {
-		size += size / 4
+		size = max(size+size/4, j.taken[searching]+confirm)
 	}
 	ok = j.taken[u] < j.share(u) && j.taken[searching]+j.taken[repeating] < size
 	if ok {

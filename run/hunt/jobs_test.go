@@ -180,15 +180,18 @@ func TestRepeat_SlowRun(t *testing.T) {
 // Repetitions do not wait for long runs of the search, unless the user has fixed the number of
 // jobs.
 func TestJobs_RepetitionsGoAhead(t *testing.T) {
-	for elastic, want := range map[bool]int{false: 0, true: 2} {
-		j := newJobs(8)
+	for name, c := range map[string]struct {
+		elastic    bool
+		size, want int
+	}{"fixed": {false, 16, 0}, "elastic": {true, 16, 4}, "the size has fallen": {true, 8, confirm}} {
+		j := newJobs(16)
 		for j.take(searching) {
 		}
-		j.examining, j.elastic = true, elastic
+		j.examining, j.elastic, j.size = true, c.elastic, c.size
 		for j.take(repeating) {
 		}
-		if j.taken != [2]int{8, want} || !j.crowded() {
-			t.Errorf("elastic: %v; the jobs are %+v", elastic, j)
+		if j.taken != [2]int{16, c.want} || !j.crowded() {
+			t.Errorf("%s: the jobs are %+v", name, j)
 		}
 	}
 }
