@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/run/hunt/internal/causes"
+	"schism/run/hunt/internal/shrink"
 )
 
 // This file decides which finding the hunt examines. The examiner asks again after each run and
@@ -21,22 +22,22 @@ func (f *Finding) shrinkable() bool {
 	return !f.ready() && (f.Share > 0 || f.Missed < lastCheck+len(f.Runs)-1)
 }
 
-// next returns the free finding that the hunt can finish soonest. While any finding is urgent, it
-// takes only those, and polishing comes last. It is nil if all are examined, or if the time is too
-// short to polish one.
+// next returns the free finding that the hunt can finish soonest. Urgent ones come first, and
+// polishing waits until no other finding can gain. It is nil if all are examined, or if the time is
+// too short to polish one.
 func (s *State) next() *Finding {
 	const waves = 4 // of runs, for a smaller scenario and its control
 	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool {
 		return f.Examined || f.Ready && !s.lasts(waves*s.took(f))
 	})
-	gains := func(f *Finding) bool { return f.shrinkable() && s.lasts(waves*s.took(f)) }
-	for _, first := range []func(*Finding) bool{s.urgent, gains} {
+	prefer := func(first func(*Finding) bool) {
 		if slices.ContainsFunc(open, first) {
 			open = slices.DeleteFunc(open, func(f *Finding) bool { return !first(f) })
-			break
 		}
 	}
+	prefer(func(f *Finding) bool { return s.urgent(f) || f.shrinkable() && s.lasts(waves*s.took(f)) })
 	open = slices.DeleteFunc(open, func(f *Finding) bool { return f.doing != "" })
+	prefer(s.urgent)
 	if len(open) == 0 {
 		return nil
 	}
@@ -103,12 +104,19 @@ func (s *State) cost(f *Finding) time.Duration {
 
 // left estimates the sum of the runs until a finding is ready, or if it is, until it is examined.
 func (s *State) left(f *Finding) time.Duration {
+	const ofEpisode = 4 // kinds of faults
 	runs := []int{shrinkingFaults: 10, shrinkingSettings: 8, counting: 5, controlling: 5}[f.Stage]
+	took, kinds := s.took(f), len(causes.OfFaults(f.Has))
+	if f.Share == 0 && f.Missed == 0 && kinds > ofEpisode { // one of its episodes is often enough
+		took, kinds = took*ofEpisode/time.Duration(kinds), ofEpisode
+	} else if f.Share == 0 && f.Missed > confirm { // it seems to be a race
+		took *= time.Duration(shrink.Rounds(took))
+	}
 	switch {
 	case f.proving():
 		return stuckProof
 	case f.Stage == shrinkingFaults:
-		runs += 2 * max(0, 1+len(causes.OfFaults(f.Has))-len(f.Rejected))
+		runs += 2 * max(0, 1+kinds-len(f.Rejected))
 	case f.Ready && f.Stage == shrinkingSettings:
 		runs += lastCheck
 	}
@@ -116,7 +124,6 @@ func (s *State) left(f *Finding) time.Duration {
 	if share == 0 { // what few runs have shown may need many attempts to come back
 		runs, share = runs+confirm, min(2.0/3, float64(1+len(f.Runs))/float64(3+f.Missed))
 	}
-	took := s.took(f)
 	if first := s.Seen[f.Runs[0]]; f.stuck() && first != nil { // only its count waits for the proof
 		took = min(took, first.Took+s.Learned.Startup)
 	}

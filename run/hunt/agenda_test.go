@@ -44,3 +44,57 @@ func TestNext_PolishingComesLast(t *testing.T) {
 		t.Errorf("the hunt examines %s; the slow one is urgent: %v", s.next().Name, s.urgent(slow))
 	}
 }
+
+// While all urgent findings have their jobs, the next slow one gets the rest.
+func TestNext_FreeJobs(t *testing.T) {
+	ready := &Finding{Anomalies: []string{"stale-read"}, Runs: []int{1}, Ready: true, Share: 1}
+	quick := &Finding{Anomalies: []string{"dirty-read"}, Runs: []int{2}, Took: time.Second}
+	slow := &Finding{Anomalies: []string{"lost-write"}, Runs: []int{3}, Took: time.Minute}
+	s := State{For: 5 * time.Minute, Findings: []*Finding{ready, slow, quick}}
+	for _, want := range []*Finding{quick, slow, nil} {
+		if got := s.next(); got != want {
+			t.Fatalf("the hunt examines %+v, want %+v", got, want)
+		} else if got != nil {
+			got.doing = "a step"
+		}
+	}
+}
+
+// A long run with many faults is worth a look at its last episode.
+func TestUrgent_FirstLook(t *testing.T) {
+	f := &Finding{Anomalies: []string{"lost-write"}, Runs: []int{1}, Took: time.Minute,
+		Has: []string{"kill", "pause", "partition", "load", "slow-disk", "shutdown", "power-loss", "late-data"}}
+	s := State{For: 6 * time.Minute, Findings: []*Finding{f}}
+	for missed, want := range []bool{true, false} {
+		if f.Missed = missed; s.urgent(f) != want {
+			t.Errorf("after %d misses, it needs %v; want urgent: %v", missed, s.left(f), want)
+		}
+	}
+}
+
+func TestCost_NewCrash(t *testing.T) {
+	crash := func(run int, words string) *Finding {
+		return &Finding{Anomalies: []string{"crashed-node"}, Runs: []int{run}, LastWords: []string{words}}
+	}
+	known, named, silent := crash(1, "panic: the log has a gap"), crash(2, "panic: two votes"), crash(3, "started")
+	known.Stage, known.Shows = shrinkingSettings, known.Anomalies
+	s := State{Findings: []*Finding{known, named, silent}}
+	if s.cost(named) != s.left(named) || s.cost(silent) <= s.cost(named) {
+		t.Errorf("a crash with a new error costs %v, and one without an error %v", s.cost(named), s.cost(silent))
+	}
+}
+
+// A finding that has come back goes before a race with shorter runs, however many known causes have
+// its anomaly.
+func TestNext_BeforeRace(t *testing.T) {
+	loss := func(fault string) *Finding {
+		return &Finding{Anomalies: []string{"lost-write"}, Shows: []string{"lost-write", "stale-read"}, Runs: []int{1},
+			Aliases: []string{"reordered"}, Needs: []string{fault}, Stage: controlling, Examined: true}
+	}
+	back := &Finding{Anomalies: []string{"stale-read"}, Runs: []int{2}, Share: 0.75, Took: time.Minute}
+	race := &Finding{Anomalies: []string{"reordered"}, Runs: []int{3, 4}, Missed: 4, Took: 15 * time.Second}
+	s := State{Findings: []*Finding{loss("power-loss"), loss("broken-disk"), race, back}}
+	if s.next() != back {
+		t.Errorf("the race costs %v, and the other finding %v", s.cost(race), s.cost(back))
+	}
+}

@@ -83,11 +83,7 @@ func (e *examiner) improve(
 func (e *examiner) findControl(
 	ctx context.Context, f *Finding, now *shrink.Candidate, runs int,
 ) (none shrink.Change, t tally, err error) {
-	all := slices.Collect(now.Controls())
-	if i := slices.IndexFunc(all, func(c shrink.Change) bool { return c.What == f.Control }); i > 0 {
-		all[0], all[i] = all[i], all[0]
-	}
-	for _, c := range all {
+	for _, c := range e.controls(f, now) {
 		e.locked(func() { // such runs are not valid, so they cannot make a control
 			e.ends.anomaly = f.Anomalies[0]
 			if f.stuck() {
@@ -109,6 +105,23 @@ func (e *examiner) findControl(
 		}
 	}
 	return none, t, err
+}
+
+// controls returns the scenarios that may be a control, first the present one. Those come last
+// whose runs were not all valid during the shrinking: another bug may leave them stuck for minutes.
+func (e *examiner) controls(f *Finding, now *shrink.Candidate) []shrink.Change {
+	var first, clean, troubled []shrink.Change
+	for c := range now.Controls() {
+		switch t, err := e.tallyOf(f, c.Scenario); {
+		case c.What == f.Control:
+			first = append(first, c)
+		case err == nil && t.valid == t.runs:
+			clean = append(clean, c)
+		default:
+			troubled = append(troubled, c)
+		}
+	}
+	return slices.Concat(first, clean, troubled)
 }
 
 func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {

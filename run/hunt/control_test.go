@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"schism/checker"
@@ -84,4 +85,21 @@ func compact(text []byte) (*shrink.Candidate, error) {
 		return nil, err
 	}
 	return shrink.Brief(s)
+}
+
+// Without the pause, one run of the shrinking proves nothing. The control then lacks the other fault.
+func TestControl_CleanFirst(t *testing.T) {
+	var alone atomic.Int64
+	system := atEnd(func(kinds []string) bool { return len(kinds) == 2 })
+	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+		r, err := system(ctx, s, dir, on)
+		if slices.Equal(faults(s), []string{"kill"}) && alone.Add(1) == 1 {
+			r.Verdict = checker.Vacuous
+		}
+		return r, err
+	}, "{pause: n1, meanwhile: [{kill: n2, for: 1s}]}")
+	err := h.examiner.examineAll(t.Context())
+	if got := h.state.Findings[0].Control; err != nil || got != "without kill: n2" {
+		t.Errorf("the control is %q; error: %v", got, err)
+	}
 }

@@ -78,8 +78,8 @@ func (e *examiner) tallyOf(f *Finding, s *scenario.Scenario) (*tally, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := c.WithoutUnusedNames()
-	key := series{string(text), e.ends.apart, e.ends.guess}
+	text, err := c.Identity()
+	key := series{text, e.ends.apart, e.ends.guess}
 	if f.tallies == nil {
 		f.tallies = make(map[series]*tally)
 	}
@@ -228,6 +228,9 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	}
 	if t.found == old.found && f.Share == 0 {
 		e.locked(func() { f.Missed++ })
+	}
+	if e.surprises(one.result) {
+		return e.addRun(one.dir, one.result)
 	}
 	return os.RemoveAll(one.dir)
 }

@@ -14,6 +14,12 @@ import (
 // tries returns how many runs usually show an anomaly four times, if this share of them shows it.
 func tries(share float64) int { return int(min(12, math.Ceil(4/share))) }
 
+// misses returns how many runs in a row seldom all miss an anomaly, if this share of runs shows it.
+func misses(share float64) int {
+	const seldom = 0.1
+	return min(tries(share), max(2, int(math.Ceil(math.Log(seldom)/math.Log(1-share)))))
+}
+
 // Attempt identifies a change while the rest of the scenario changes.
 type Attempt struct {
 	What  string `json:"what"`            // "without kill: leader"
@@ -159,7 +165,8 @@ func (e *examiner) recheck(ctx context.Context, f *Finding, now *shrink.Candidat
 
 // asOften returns the scenario after a change, or nil unless it shows the anomaly about as often as
 // the first one, with some spare runs. A single run is not enough: the anomaly would become rarer
-// with each lucky step. The first two are enough as long as recheck has yet to follow.
+// with each lucky step. The first two are enough as long as recheck has yet to follow. Most
+// changes remove the cause, so a few misses without any hit reject one.
 func (e *examiner) asOften(
 	ctx context.Context, f *Finding, c shrink.Change, spare int,
 ) (*shrink.Candidate, tally, error) {
@@ -169,6 +176,9 @@ func (e *examiner) asOften(
 	next, t, err := e.sample(ctx, f, c, func(t tally) int {
 		if f.Stage == shrinkingFaults && !f.Rechecked && (t.runs < 2 || t.found == t.runs) {
 			return 2 - t.runs
+		}
+		if t.found == 0 && t.runs >= misses(f.Share)+spare {
+			return 0
 		}
 		return t.missing(enough, times+spare)
 	})

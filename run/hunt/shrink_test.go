@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/run/hunt/internal/shrink"
@@ -60,5 +61,26 @@ func TestWrite_Names(t *testing.T) {
 	}
 	if got := faultsIn(t, h.findings().file(f)); !slices.Equal(got, []string{"kill"}) {
 		t.Errorf("the scenario has %v, want one kill", got)
+	}
+}
+
+// A change that removes the cause costs few runs. They still count after the hunt has timed a slower
+// cluster, which changes the limits in the scenario.
+func TestAsOften_Misses(t *testing.T) {
+	for share, want := range map[float64]int{1: 2, 0.75: 2, 0.5: 4, 0.3: 7} {
+		h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}")
+		f := h.state.Findings[0]
+		f.Share = share
+		for _, h.state.Learned.Startup = range []time.Duration{time.Second, 10 * time.Second} {
+			s, err := h.Parse("workload.stop=after-faults", "workload.duration=1h", "nemesis=[{at: 1s, for: 1s, pause: n1}]")
+			if err != nil {
+				t.Fatal(err)
+			}
+			next, count, err := h.examiner.asOften(t.Context(), f, shrink.Change{Scenario: s}, 0)
+			if err != nil || next != nil || count.runs != want || len(f.tallies) != 1 {
+				t.Errorf("with a share of %v: %d runs in %d series, want %d in one; error: %v", share, count.runs,
+					len(f.tallies), want, err)
+			}
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/checker"
 	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/shrink"
 )
@@ -117,4 +118,15 @@ func (e *examiner) keep(t tally) error {
 		return nil
 	}
 	return e.addRun(t.dir, t.last)
+}
+
+// surprises reports whether a repetition has an anomaly that is unlike those of all findings. Up to
+// half of all runs are repetitions, and they strike where the system is weak.
+func (e *examiner) surprises(r *checker.Result) (yes bool) {
+	e.locked(func() {
+		yes = r != nil && slices.ContainsFunc(e.state.news(r), func(anomaly string) bool {
+			return e.state.causes().Unlike(anomaly, causes.LastWords(r))
+		})
+	})
+	return yes
 }

@@ -132,3 +132,23 @@ func TestExamine_Consequences(t *testing.T) {
 		}
 	}
 }
+
+// Without its kill, the scenario of a finding shows something else. The hunt must not delete that.
+func TestExamine_Surprise(t *testing.T) {
+	for anomaly, want := range map[string]int{checker.DuplicateApply: 2, checker.StaleRead: 1} {
+		h := seenIn(t, buggy(func(s *scenario.Scenario, kind, around string) string {
+			if kind == "kill" && around == "pause" {
+				return checker.LostWrite
+			} else if slices.Equal(faults(s), []string{"pause"}) {
+				return anomaly
+			}
+			return ""
+		}), "{pause: n1, meanwhile: [{kill: n2, for: 1s}]}")
+		if err := h.examiner.examineAll(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if all := h.state.Findings; len(all) != want || all[want-1].Control == "" {
+			t.Errorf("with a %s, the findings are %v; want %d with a control", anomaly, described(h.state), want)
+		}
+	}
+}

@@ -263,24 +263,47 @@ func (fs Findings) LikelyNeeds(i int) []string {
 	return common
 }
 
+// otherNames has the names that an anomaly gets if the newer write had no answer, or if the run
+// does not wait for the proof.
+var otherNames = map[string][]string{
+	checker.StaleRead:  {checker.Reordered, checker.NonLinearizable},
+	checker.Reordered:  {checker.StaleRead, checker.NonLinearizable},
+	checker.NoRecovery: {checker.Unavailable, checker.StuckFollower},
+}
+
+// Unlike reports whether an anomaly is new, whatever the faults: no finding has it, or one from which
+// it follows. A crash is also new if it names another error.
+func (fs Findings) Unlike(anomaly string, lastWords []string) bool {
+	like := func(other string) bool {
+		return symptom(other) == symptom(anomaly) || slices.Contains(otherNames[other], anomaly)
+	}
+	return !slices.ContainsFunc(fs.All, func(f Finding) bool {
+		if same, sure := SameCrash(f.LastWords, lastWords); sure && anomaly == checker.CrashedNode {
+			return same
+		}
+		return slices.ContainsFunc(slices.Concat(f.Anomalies, f.Aliases, Consequences(f.Anomalies, f.Has)), like)
+	})
+}
+
 // Odds estimates how many findings like finding i the hunt examines for one new cause. They are
 // worse if each of its runs has what a known cause needs, if a known cause has its symptom, and if
-// an earlier stuck system has repeated the same error.
+// an earlier stuck system has repeated the same error. A crash with a new error is a new cause.
 func (fs Findings) Odds(i int) int {
-	f, odds := fs.All[i], 1
-	if f.known() {
+	f, odds, earlier := fs.All[i], 1, Findings{All: fs.All[:i]}
+	if f.known() || NameAnError(f.LastWords) && f.Anomalies[0] == checker.CrashedNode &&
+		earlier.Unlike(checker.CrashedNode, f.LastWords) {
 		return odds
 	}
 	if len(fs.Suspects(f, i)) > 0 {
 		odds *= 3
 	}
-	if slices.ContainsFunc(fs.All[:i], func(other Finding) bool { return fs.stuckAlike(f, other) }) {
+	if slices.ContainsFunc(earlier.All, func(other Finding) bool { return fs.stuckAlike(f, other) }) {
 		odds *= 4
 	}
 	for _, other := range fs.All {
-		if other.known() && slices.ContainsFunc(other.Shows, f.hasSymptom) &&
+		if other.known() && slices.ContainsFunc(slices.Concat(other.Shows, other.Aliases), f.hasSymptom) &&
 			!fs.stuckOtherwise(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
-			odds *= 4
+			return 4 * odds // a second one only shows that this symptom has many causes
 		}
 	}
 	return odds

@@ -22,6 +22,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/internal/yamlnode"
 	"schism/nemesis"
 	"schism/run/hunt/internal/causes"
 	"schism/scenario"
@@ -57,6 +58,26 @@ func (c *Candidate) WithoutUnusedNames() ([]byte, error) {
 	return d.encode()
 }
 
+// Identity returns a text that scenarios share if their runs count together. It lacks unused names,
+// and the limits that Fit and Hurry set: those change with each cluster that the hunt times.
+func (c *Candidate) Identity() (string, error) {
+	d, err := newDraft(c.Text)
+	if err != nil {
+		return "", err
+	}
+	d.dropUnusedNames()
+	if d.before.Workload.Stop == scenario.StopAfterFaults {
+		yamlnode.Drop(yamlnode.Field(d.doc, "workload"), "duration")
+	}
+	d.schedule.Each(func(step *nemesis.Step) {
+		if waitsForSystem(step) {
+			step.For = 0
+		}
+	})
+	text, err := d.encode()
+	return string(text), err
+}
+
 // Fit lowers the duration of a run that ends with its faults to what they can take. startup is how
 // long a node needs to start.
 func Fit(s *scenario.Scenario, startup time.Duration) {
@@ -74,11 +95,14 @@ func Fit(s *scenario.Scenario, startup time.Duration) {
 
 // Hurry shortens the waits for a system that may be stuck, and that is usually back after a time.
 func Hurry(s *scenario.Scenario, usual time.Duration) {
-	waits := []nemesis.Condition{nemesis.UntilLeader, nemesis.UntilLeaderChanged, nemesis.UntilWritten,
-		nemesis.UntilRecovered}
 	s.Nemesis.Each(func(step *nemesis.Step) {
-		if slices.Contains(waits, step.Until) && s.Workload.LargestValue == 0 && len(s.Limits.Service) == 0 {
+		if waitsForSystem(step) && s.Workload.LargestValue == 0 && len(s.Limits.Service) == 0 {
 			step.For = min(step.For, usual+min(usual, 5*time.Second)+s.Workload.Timeout)
 		}
 	})
+}
+
+func waitsForSystem(step *nemesis.Step) bool {
+	return slices.Contains([]nemesis.Condition{nemesis.UntilLeader, nemesis.UntilLeaderChanged, nemesis.UntilWritten,
+		nemesis.UntilRecovered}, step.Until)
 }

@@ -70,8 +70,7 @@ func (c *Candidate) Controls() iter.Seq[Change] {
 // InRounds returns the change that repeats the faults of a scenario, if one run takes so long. A
 // change of members or versions cannot be repeated.
 func (c *Candidate) InRounds(oneRun time.Duration) iter.Seq[Change] {
-	const fewest, most, together = 2, 10, time.Minute
-	rounds := min(max(int(together/max(oneRun, time.Second)), fewest), most)
+	rounds := Rounds(oneRun)
 	return c.changes(func(d *draft) []edit {
 		if len(d.schedule) == 0 || d.hasRounds() || d.schedule.ChangesMembers() || d.schedule.Upgrades() {
 			return nil
@@ -81,6 +80,12 @@ func (c *Candidate) InRounds(oneRun time.Duration) iter.Seq[Change] {
 			d.setRounds(rounds)
 		}}}
 	})
+}
+
+// Rounds returns how often InRounds repeats the faults.
+func Rounds(oneRun time.Duration) int {
+	const fewest, most, together = 2, 10, time.Minute
+	return min(max(int(together/max(oneRun, time.Second)), fewest), most)
 }
 
 // oneRound undoes InRounds.
