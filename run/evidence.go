@@ -49,7 +49,7 @@ func (r *run) keepData(ctx context.Context) {
 		case err != nil:
 			r.log.Printf("! the copy of %s's data is incomplete: %v", node, err)
 		case len(left) > 0:
-			r.log.Printf("the copy of %s's data lacks %s, such as %s; --max-data raises the limit", node,
+			r.log.Printf("the copy of %s's data lacks %s, such as %s; `schism run --max-data` raises the limit", node,
 				checker.ShowCount(len(left), "file"), history.PlainLine(left[0]))
 		}
 		return nil

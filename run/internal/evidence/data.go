@@ -3,6 +3,8 @@ package evidence
 
 import (
 	"archive/tar"
+	"bufio"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"errors"
@@ -27,24 +29,67 @@ func SaveData(
 	if err != nil {
 		return nil, nil, err
 	}
-	zipped, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
-	out := tar.NewWriter(zipped)
+	a := &archive{file: file, limit: limit, buffer: bufio.NewWriter(nil)}
+	a.zipped, _ = gzip.NewWriterLevel(nil, gzip.BestSpeed) // the level is valid
+	// Many logs are allocated ahead, and shrink to almost nothing. So a file may be several times as
+	// large as the room that is left, until one has not fitted.
+	shrinks := int64(8)
 	err = c.WalkData(ctx, node, func(h *tar.Header, in io.Reader) error {
-		// Many logs are allocated ahead, and shrink to almost nothing. So only what is written counts.
-		written, err := file.Seek(0, io.SeekCurrent)
-		if err != nil {
-			return err
+		hadSecret, err := false, errNoRoom
+		if h.Size/shrinks <= limit-a.size {
+			h.Uname, h.Gname = "", ""
+			err = a.add(func(out *tar.Writer) (err error) {
+				hadSecret, err = secrets.Archive(out, h, in)
+				return cmp.Or(err, out.Flush())
+			})
+			if err != nil {
+				shrinks = 1
+			}
 		}
-		if written+h.Size > limit {
+		if errors.Is(err, errNoRoom) {
 			left = append(left, h.Name)
 			return nil
 		}
-		h.Uname, h.Gname = "", ""
-		hadSecret, err := secrets.Archive(out, h, in)
 		if hadSecret {
 			masked = append(masked, h.Name)
 		}
-		return errors.Join(err, zipped.Flush())
+		return err
 	})
-	return left, masked, errors.Join(err, out.Close(), zipped.Close(), file.Close())
+	a.limit = a.size + endSize
+	return left, masked, errors.Join(err, a.add((*tar.Writer).Close), file.Truncate(a.size), file.Close())
+}
+
+// endSize is the size of the blocks that end a tar archive.
+const endSize = 1024
+
+var errNoRoom = errors.New("the archive is full")
+
+// archive is a tar.gz with a gzip member for each entry, so it can drop one that is half written.
+type archive struct {
+	file        *os.File
+	size, limit int64
+	buffer      *bufio.Writer
+	zipped      *gzip.Writer
+}
+
+// add appends a member, or nothing if there is an error.
+func (a *archive) add(write func(*tar.Writer) error) error {
+	before := a.size
+	a.buffer.Reset(a)
+	a.zipped.Reset(a.buffer)
+	err := cmp.Or(write(tar.NewWriter(a.zipped)), a.zipped.Close(), a.buffer.Flush())
+	if err != nil {
+		a.size = before
+	}
+	return err
+}
+
+// Write takes the compressed bytes.
+func (a *archive) Write(p []byte) (int, error) {
+	if a.size+int64(len(p)) > a.limit {
+		return 0, errNoRoom
+	}
+	n, err := a.file.WriteAt(p, a.size)
+	a.size += int64(n)
+	return n, err
 }

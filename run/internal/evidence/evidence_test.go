@@ -46,8 +46,9 @@ func (f files) WalkData(_ context.Context, _ string, each func(*tar.Header, io.R
 	return nil
 }
 
+// A log that is allocated ahead fits, although it is larger than the limit.
 func TestSaveData_Limit(t *testing.T) {
-	zeros, noise := make([]byte, 60_000), make([]byte, 60_000)
+	zeros, noise := make([]byte, 300_000), make([]byte, 60_000)
 	rand.Read(noise)
 	path := filepath.Join(t.TempDir(), "data", "n1.tar.gz")
 	left, _, err := SaveData(t.Context(), files{zeros, zeros, noise, noise, []byte("last")}, "n1", path, 100_000)
@@ -68,5 +69,8 @@ func TestSaveData_Limit(t *testing.T) {
 		if got, _ := io.ReadAll(in); err != nil || !bytes.Equal(got, want) {
 			t.Fatalf("%+v has other content: %v", h, err)
 		}
+	}
+	if _, err := io.Copy(io.Discard, zipped); err != nil {
+		t.Errorf("a part of the file that did not fit is left: %v", err)
 	}
 }
