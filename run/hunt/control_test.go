@@ -87,7 +87,7 @@ func compact(text []byte) (*shrink.Candidate, error) {
 	return shrink.Brief(s)
 }
 
-// Without the pause, one run of the shrinking proves nothing. The control then lacks the other fault.
+// Without the pause, one run of the shrinking proves nothing. So the control lacks the kill.
 func TestControl_CleanFirst(t *testing.T) {
 	var alone atomic.Int64
 	system := atEnd(func(kinds []string) bool { return len(kinds) == 2 })

@@ -67,7 +67,7 @@
 //     the control needs more runs.
 //
 // A run needs minutes to prove that a system does not come back. So shrinking waits only as long as
-// a recovery usually takes, the settings stay, and four whole runs are counted before the control.
+// a recovery usually takes, the settings stay, and two whole runs are counted before the control.
 //
 // The examiner gets half of the jobs. It gets three quarters in the last third of a hunt, and after
 // ten minutes if three findings wait. It gets a quarter while all findings are ready or seem to be

@@ -64,8 +64,8 @@ func TestWrite_Names(t *testing.T) {
 	}
 }
 
-// A change that removes the cause costs few runs. They still count after the hunt has timed a slower
-// cluster, which changes the limits in the scenario.
+// A change that removes the cause costs few runs. They still count after the hunt has timed a
+// slower cluster, which changes the limits in the scenario.
 func TestAsOften_Misses(t *testing.T) {
 	for share, want := range map[float64]int{1: 2, 0.75: 2, 0.5: 4, 0.3: 7} {
 		h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}")

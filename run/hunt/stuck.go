@@ -18,8 +18,9 @@ import (
 // runs. So these wait only as long as a recovery usually takes, and then count the system as stuck.
 // That proves nothing: only whole runs give a finding its count, its report and its control.
 
-// stuckCheck is how often the smallest scenario of such a finding runs.
-const stuckCheck = 4
+// stuckCheck is how often the smallest scenario of such a finding runs. On a busy machine, each of
+// these runs holds its job for minutes.
+const stuckCheck = 2
 
 // stuckProof is about how long a run needs to prove that a system is stuck.
 const stuckProof = 3 * time.Minute

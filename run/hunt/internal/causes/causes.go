@@ -271,8 +271,8 @@ var otherNames = map[string][]string{
 	checker.NoRecovery: {checker.Unavailable, checker.StuckFollower},
 }
 
-// Unlike reports whether an anomaly is new, whatever the faults: no finding has it, or one from which
-// it follows. A crash is also new if it names another error.
+// Unlike reports whether an anomaly is new, whatever the faults: no finding has it, or one from
+// which it follows. A crash is also new if it names another error.
 func (fs Findings) Unlike(anomaly string, lastWords []string) bool {
 	like := func(other string) bool {
 		return symptom(other) == symptom(anomaly) || slices.Contains(otherNames[other], anomaly)
