@@ -153,14 +153,27 @@ func (s *State) Advice() string {
 
 // Status says how often a finding comes back, and whether it may belong to another one.
 func (s *State) Status(f *Finding) string {
+	status := s.repeated(f) + f.Often()
 	if known := s.mayBeKnown(f); known != nil {
-		return fmt.Sprintf("%s It may be the known finding %s, which only its smallest scenario can show.", f.Often(),
+		return fmt.Sprintf("%s It may be the known finding %s, which only its smallest scenario can show.", status,
 			known.Known)
 	}
 	if names := s.Suspects(f); len(names) > 0 {
-		return fmt.Sprintf("%s It may have the same cause as %s.", f.Often(), strings.Join(names, " or "))
+		return fmt.Sprintf("%s It may have the same cause as %s.", status, strings.Join(names, " or "))
 	}
-	return f.Often()
+	return status
+}
+
+// repeated quotes the errors of a stuck system. Two such findings often differ in nothing else.
+func (s *State) repeated(f *Finding) string {
+	if !f.stuck() || len(f.Runs) == 0 {
+		return ""
+	}
+	first := s.Seen[f.Runs[0]]
+	if first == nil || len(first.Repeats) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("In run %d, the logs repeat `%s`. ", f.Runs[0], strings.Join(first.Repeats, "` and `"))
 }
 
 // Often says how often the anomaly comes back.
