@@ -76,7 +76,7 @@ func inGo() []*Recipe {
 		{Name: mixed, Scope: Quick, Weight: 45, write: (*episode).mix, factor: whileEpisodesAreNew,
 			About: "Up to eight episodes in a row, or the same one again and again. Some meet idle or busy " +
 				"clients. After some, all nodes crash, which shows what the episode has left on their disks."},
-		{Name: "at-moments", Scope: Quick, Weight: 33, write: (*episode).atMoments, factor: whileMomentsAreNew,
+		{Name: "at-moments", Scope: Quick, Weight: 16, write: (*episode).atMoments, factor: whileMomentsAreNew,
 			About: "Faults right after a log line or at a disk call that earlier runs have shown, the rare ones " +
 				"first. It shows bugs between two steps of a snapshot, an election or a recovery."},
 		{Name: "changes", Scope: Quick, Weight: 11, write: (*episode).changes, factor: ifScenarioHasChanges,

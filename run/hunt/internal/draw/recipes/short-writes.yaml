@@ -1,6 +1,6 @@
 # A write stops in the middle of a record, and the nodes keep running until a later restart. It shows
 # logs that append behind half a record, and lose those entries at the next start.
-weight: 2
+weight: 3
 set: {workload: {rate: 80/s, largest-value: 6000, write-once: 50%}} # only one entry may be lost
 times: 4
 steps:
