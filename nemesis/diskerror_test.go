@@ -93,6 +93,22 @@ func TestDiskError_Held(t *testing.T) {
 	}
 }
 
+// The error waits for a start that has begun, so a start must not wait for the held call.
+func TestStart_WhileACallIsHeld(t *testing.T) {
+	for timers, want := range map[bool]time.Duration{false: 0, true: time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newFakeControl()
+			c.boot = time.Second
+			env := &Env{Cluster: c, Control: c}
+			env.trapped.Store("n1", true)
+			env.timersUsed.Store(timers)
+			if err := env.restart(t.Context(), "n1"); err != nil || time.Since(c.began) != want {
+				t.Errorf("with stopped timers %t, the start took %v, want %v: %v", timers, time.Since(c.began), want, err)
+			}
+		})
+	}
+}
+
 // remoteDisks needs time to set a trap, as an agent does.
 type remoteDisks struct{ *erringWorld }
 

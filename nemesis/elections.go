@@ -79,6 +79,7 @@ func (h *holdTimers) allowElection(ctx context.Context, e *Env) error {
 }
 
 func (h *holdTimers) hold(ctx context.Context, e *Env) error {
+	e.timersUsed.Store(true)
 	return e.heldTimers.change(h.nodes, +1, func(_, changed []string) error {
 		return h.order(ctx, e, changed, true)
 	})

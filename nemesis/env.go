@@ -120,6 +120,9 @@ func (e *Env) start(ctx context.Context, node string) error {
 	if err != nil || e.Control == nil {
 		return err
 	}
+	if _, trapped := e.trapped.Load(node); trapped && !e.timersUsed.Load() {
+		return nil // its disk may hold a call for the next fault, and the port opens only after that call
+	}
 	return e.heldTimers.change([]string{node}, 0, func(held, _ []string) error {
 		want := slices.Contains(held, node)
 		_, err := e.reach(ctx, node, func() error {

@@ -38,6 +38,7 @@ type ledgers struct {
 	damaged    damages         // an entry stays until its node starts in spite of it
 	restarted  sync.Map        // has the nodes that a fault has started: true if one has exited since
 	starts     atomic.Int64    // how often faults have started a node; it only grows
+	timersUsed atomic.Bool     // a fault has stopped an election timer
 	operations namedOperations // the last operation that the schedule sent under each name
 	chosen     chosenNodes     // the nodes that each named step chose last
 }
