@@ -89,7 +89,9 @@ func (e *episode) atMoment(m Moment, strikeAt striker) steps {
 		return e.busy(during(provoker, steps{trigger}, strike))
 	}
 	lasted := min(cause.Lasted, longestProvoker)
-	if m.Missed > 0 || e.chance(50) { // earlier faults may have left that node behind
+	// Earlier faults may have left that node behind. That needs others which go on.
+	alone := len(e.base.Nodes()) == 1 || provoker.Names(nemesis.All)
+	if (m.Missed > 0 || e.chance(50)) && !(alone && crashes(kindOf(provoker))) {
 		lasted = max(lasted, e.beats(failover)+2*time.Second)
 	}
 	absence := wait(lasted)
