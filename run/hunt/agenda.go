@@ -23,12 +23,12 @@ func (f *Finding) shrinkable() bool {
 }
 
 // next returns the free finding that the hunt can finish soonest. Urgent ones come first, and
-// polishing waits until no other finding can gain. It is nil if all are examined, or if the time is
-// too short to polish one.
+// polishing waits until no other finding can gain. It is nil if all are examined, or if it is too
+// early or too late to polish one.
 func (s *State) next() *Finding {
 	const waves = 4 // of runs, for a smaller scenario and its control
 	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool {
-		return f.Examined || f.Ready && !s.lasts(waves*s.took(f))
+		return f.Examined || s.polishesLater(f) || f.Ready && !s.lasts(waves*s.took(f))
 	})
 	prefer := func(first func(*Finding) bool) {
 		if slices.ContainsFunc(open, first) {
@@ -42,6 +42,16 @@ func (s *State) next() *Finding {
 		return nil
 	}
 	return slices.MinFunc(open, func(a, b *Finding) int { return cmp.Compare(s.cost(a), s.cost(b)) })
+}
+
+// firstSearch is about how long the search needs to try all kinds of faults.
+const firstSearch = 10 * time.Minute
+
+// polishesLater reports whether a ready finding leaves its jobs to the first search. Polishing
+// takes dozens of runs, which on a slow system are as many as all recipes need.
+func (s *State) polishesLater(f *Finding) bool {
+	const slowRun = 10 * time.Second
+	return f.Ready && f.Split && f.Known == "" && s.took(f) >= slowRun && s.Spent < min(firstSearch, 2*s.For/3)
 }
 
 // underway counts the steps that go on, without those that mostly wait.
@@ -80,7 +90,7 @@ func (s *State) urgent(f *Finding) bool {
 // findings pile up. It is -1, so that the search has most jobs, if all findings are ready or seem
 // to be rare. The search may well show a rare one in a better run.
 func (s *State) urgency() int {
-	const firstSearch, pile = 10 * time.Minute, 3
+	const pile = 3
 	urgent := len(slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return !s.urgent(f) }))
 	promising := func(f *Finding) bool { return s.urgent(f) && (f.Share > 0 || f.Missed < confirm) }
 	switch {

@@ -45,6 +45,24 @@ func TestNext_PolishingComesLast(t *testing.T) {
 	}
 }
 
+func TestNext_PolishingWaitsForFirstSearch(t *testing.T) {
+	for _, c := range []struct {
+		took, spent, of time.Duration
+		polished        bool
+	}{
+		{20 * time.Second, 9 * time.Minute, time.Hour, false},
+		{20 * time.Second, 10 * time.Minute, time.Hour, true},
+		{20 * time.Second, 6 * time.Minute, 9 * time.Minute, true},
+		{2 * time.Second, time.Minute, time.Hour, true},
+	} {
+		f := &Finding{Anomalies: []string{"lost-write"}, Runs: []int{1}, Ready: true, Split: true, Share: 1, Took: c.took}
+		s := State{For: c.of, Spent: c.spent, Findings: []*Finding{f}}
+		if got := s.next() == f; got != c.polished {
+			t.Errorf("%+v: polished is %t", c, got)
+		}
+	}
+}
+
 // While all urgent findings have their jobs, the next slow one gets the rest.
 func TestNext_FreeJobs(t *testing.T) {
 	ready := &Finding{Anomalies: []string{"stale-read"}, Runs: []int{1}, Ready: true, Share: 1}

@@ -29,11 +29,14 @@ variants:
     nemesis:
       - at: 4s
         sequence:
+          - {until: recovered, within: 30s}
           - {disk-error: {at: leader, call: fsync}, name: error, for: 2s}
           - {kill: nodes of error, meanwhile: [{until: written, within: 40s}, {wait: 1s}]}
     expect: {verdict: invalid, allow: [lost-write, stale-read, incompatible-order, dirty-read]}
   control:
     nemesis:
-      - at: 6s
+      - at: 4s
         sequence:
+          - {until: recovered, within: 30s}
+          - {wait: 2s}
           - {kill: leader, meanwhile: [{until: written, within: 40s}, {wait: 1s}]}
