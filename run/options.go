@@ -64,7 +64,7 @@ type Options struct {
 	// does not serve. Such a run is not valid, but does not prove that the system is stuck. Runs in
 	// Kubernetes ignore it.
 	GiveUp time.Duration
-	// Finishing is called when the clients have stopped, or get nothing served. Another run can
+	// Finishing is called when the clients have stopped, or the system is not back. Another run can
 	// then start while this one only waits. The run calls done when the wait is over.
 	Finishing func() (done func())
 

@@ -333,7 +333,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	}()
 	var watchers sync.WaitGroup
 	watchers.Go(func() { r.log.Tick(running, r.line) })
-	watchers.Go(func() { r.restWhileUnwritten(running) })
+	watchers.Go(func() { r.restWhileWaiting(running) })
 	watchers.Go(func() { r.judgeLive(running, stop) })
 	watchers.Go(func() { r.guardQuorum(running, faults, stop) })
 	lagging := make(chan error, 1)

@@ -40,14 +40,13 @@ func (r *run) logWaits(ctx context.Context) (_ context.Context, stop func()) {
 	return ctx, stop
 }
 
-// restWhileUnwritten calls Options.Finishing whenever the system stops serving writes, until ctx
-// ends. A step may wait a minute for a cluster that is dead.
-func (r *run) restWhileUnwritten(ctx context.Context) {
-	stalled := r.journal.env.Load().Stalled
+// restWhileWaiting calls Options.Finishing whenever the run can only wait, until ctx ends. A step
+// may wait minutes for a cluster or a node that is dead.
+func (r *run) restWhileWaiting(ctx context.Context) {
 	for r.o.Finishing != nil && wait.For(ctx, time.Second) {
-		if stalled() {
+		if r.health.Waits() {
 			done := r.o.Finishing()
-			for stalled() && wait.For(ctx, time.Second) {
+			for r.health.Waits() && wait.For(ctx, time.Second) {
 			}
 			done()
 		}

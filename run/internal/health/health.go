@@ -99,6 +99,8 @@ func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 	if err := m.gone(ctx); err != nil {
 		return "", err
 	}
+	m.noteRecovery(true)
+	defer func() { m.noteRecovery(missing != "") }()
 	// Many nodes crash a moment after their restart, when this wait has begun.
 	up, stop := context.WithCancel(ctx)
 	defer stop()
@@ -124,13 +126,15 @@ func (m *Monitor) gone(ctx context.Context) error {
 	return nil
 }
 
-// Overdue returns for how long after the last fault the clients have waited in vain for a write, or
-// for a member to serve again. It is 0 if the system is back.
+// Overdue returns for how long after the last fault the run has waited in vain for a write, or for
+// a member to serve or to follow again. It is 0 if the system is back.
 func (m *Monitor) Overdue() time.Duration {
-	if m.back(m.at(reads), m.at(writes)) {
-		return 0
+	if !m.back(m.at(reads), m.at(writes)) {
+		return m.sinceFault()
 	}
-	return m.sinceFault()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.behind
 }
 
 // Unserved reports whether a member has not served since the last fault what it served before the

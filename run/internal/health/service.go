@@ -46,6 +46,8 @@ type Service struct {
 	stored  map[string]bool       // the keys with an acknowledged write
 	// writers has the fastest write of each node that was sent after the last event of a fault.
 	writers map[string]time.Duration
+	awaits  bool          // a step waits for a member to recover
+	behind  time.Duration // for how long after the last fault such a step has seen that member missing
 }
 
 // served records how the nodes have served one kind of operation.
@@ -126,9 +128,9 @@ func (s *Service) Fault(f history.Fault, at time.Duration) {
 	} else {
 		s.active[f.ID] = at
 	}
-	s.faulted, s.fault = true, at
+	s.faulted, s.fault, s.awaits = true, at, false
 	if f.Phase != history.FaultStart {
-		s.changed = at
+		s.changed, s.behind = at, 0
 	}
 	clear(s.writers)
 	s.harmed = s.harmed || len(f.Effects.Any(history.Damaged, history.Commanded)) > 0
@@ -164,6 +166,26 @@ func (s *Service) sinceFault() time.Duration {
 		return 0
 	}
 	return max(0, s.latest-s.changed)
+}
+
+// noteRecovery notes whether a step still waits for a member.
+func (s *Service) noteRecovery(awaits bool) {
+	waited := s.sinceFault()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.awaits, s.behind = awaits, 0
+	if awaits {
+		s.behind = waited
+	}
+}
+
+// Waits reports whether the run can only wait: the system has stopped serving writes, or a step
+// needs a member that is not back.
+func (s *Service) Waits() bool {
+	stalled := s.stalled()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return stalled || s.awaits
 }
 
 // back reports whether the system has served a write since the last fault that struck, and each
