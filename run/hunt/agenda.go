@@ -28,7 +28,7 @@ func (f *Finding) shrinkable() bool {
 func (s *State) next() *Finding {
 	const waves = 4 // of runs, for a smaller scenario and its control
 	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool {
-		return f.Examined || s.polishesLater(f) || f.Ready && !s.lasts(waves*s.took(f))
+		return f.Examined || s.postponed(f) || f.Ready && !s.lasts(waves*s.took(f))
 	})
 	prefer := func(first func(*Finding) bool) {
 		if slices.ContainsFunc(open, first) {
@@ -47,11 +47,15 @@ func (s *State) next() *Finding {
 // firstSearch is about how long the search needs to try all kinds of faults.
 const firstSearch = 10 * time.Minute
 
-// polishesLater reports whether a ready finding leaves its jobs to the first search. Polishing
-// takes dozens of runs, which on a slow system are as many as all recipes need.
-func (s *State) polishesLater(f *Finding) bool {
+// postponed reports whether a finding leaves its jobs to the first search. Polishing takes dozens
+// of runs, which on a slow system are as many as all recipes need. So does a stuck system, and that
+// adds little if an earlier finding has its error.
+func (s *State) postponed(f *Finding) bool {
 	const slowRun = 10 * time.Second
-	return f.Ready && f.Split && f.Known == "" && s.took(f) >= slowRun && s.Spent < min(firstSearch, 2*s.For/3)
+	if f.Known != "" || s.Spent >= min(firstSearch, 2*s.For/3) {
+		return false
+	}
+	return f.Ready && f.Split && s.took(f) >= slowRun || s.stuckLike(f) != nil
 }
 
 // underway counts the steps that go on, without those that mostly wait.
@@ -82,7 +86,7 @@ func (s *State) urgent(f *Finding) bool {
 	if f.stuck() && f.Stage <= counting && !s.lasts(stuckProof) {
 		return false
 	}
-	return f.shrinkable() && s.lasts(s.left(f)/atOnce)
+	return f.shrinkable() && !s.postponed(f) && s.lasts(s.left(f)/atOnce)
 }
 
 // urgency is 1 if urgent findings are left in the last third of the hunt: what the search finds

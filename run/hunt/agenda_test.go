@@ -63,6 +63,22 @@ func TestNext_PolishingWaitsForFirstSearch(t *testing.T) {
 	}
 }
 
+func TestNext_StuckWithTheSameError(t *testing.T) {
+	s := State{For: time.Hour}
+	for n, name := range []string{"no log", "no log", "no term"} {
+		s.Findings = append(s.Findings, &Finding{Name: name, Anomalies: []string{"no-recovery"}, Runs: []int{n}})
+		s.saw(n, &sighting{Repeats: []string{name}})
+	}
+	for i, f := range s.Findings {
+		if repeats := i == 1; s.urgent(f) == repeats || (len(s.Suspects(f)) > 0) != repeats {
+			t.Errorf("finding %d is urgent: %t; it may repeat %v", i, s.urgent(f), s.Suspects(f))
+		}
+	}
+	if s.Spent = firstSearch; !s.urgent(s.Findings[1]) {
+		t.Error("it still waits after the first search")
+	}
+}
+
 // While all urgent findings have their jobs, the next slow one gets the rest.
 func TestNext_FreeJobs(t *testing.T) {
 	ready := &Finding{Anomalies: []string{"stale-read"}, Runs: []int{1}, Ready: true, Share: 1}

@@ -46,11 +46,26 @@ func (s *State) explaining(f *Finding) *Finding {
 
 // Suspects names the findings of which this one may be only another symptom. While its own needs
 // are unknown, each of its runs has theirs. Afterwards, they came first and need the same faults.
+// If an earlier stuck system has repeated its error, that says more than faults do.
 func (s *State) Suspects(f *Finding) (names []string) {
+	if like := s.stuckLike(f); like != nil {
+		return []string{like.Name}
+	}
 	for _, i := range s.causes().Suspects(f.asCause(), slices.Index(s.Findings, f)) {
 		names = append(names, s.Findings[i].Name)
 	}
 	return names
+}
+
+// stuckLike returns an earlier finding whose stuck system has repeated the same error, or nil.
+func (s *State) stuckLike(f *Finding) *Finding {
+	if !f.stuck() {
+		return nil
+	}
+	if i := s.causes().StuckLike(slices.Index(s.Findings, f)); i >= 0 {
+		return s.Findings[i]
+	}
+	return nil
 }
 
 func (s *sighting) until(anomaly string) []string { return (*causes.Sighting)(s).Until(anomaly) }

@@ -297,7 +297,7 @@ func (fs Findings) Odds(i int) int {
 	if len(fs.Suspects(f, i)) > 0 {
 		odds *= 3
 	}
-	if slices.ContainsFunc(earlier.All, func(other Finding) bool { return fs.stuckAlike(f, other) }) {
+	if fs.StuckLike(i) >= 0 {
 		odds *= 4
 	}
 	for _, other := range fs.All {
@@ -307,6 +307,12 @@ func (fs Findings) Odds(i int) int {
 		}
 	}
 	return odds
+}
+
+// StuckLike returns the first finding before finding i whose system has repeated the same error, or
+// -1. Both stay, because they may need different faults.
+func (fs Findings) StuckLike(i int) int {
+	return slices.IndexFunc(fs.All[:max(0, i)], func(other Finding) bool { return fs.stuckAlike(fs.All[i], other) })
 }
 
 // stuckAlike reports whether the systems in the first runs of two findings repeat the same error.
