@@ -21,10 +21,13 @@ func (e *episode) plainFaults() steps {
 	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
 	i := slices.IndexFunc(kinds, func(k nemesis.Kind) bool { return e.owns(k.Name) && e.opens(k.Name) })
 	if i < 0 {
-		return e.withEachNode()
+		return e.lacks("each fault has had its turn")
 	}
 	if !e.lessons.Leader.Known && len(e.base.Nodes()) >= FewestNodes {
 		e.guess()
+	}
+	if crashes(kinds[i]) || kinds[i].Traits.MayExit {
+		e.showLosses()
 	}
 	e.writeOnce(30)
 	return join(e.firstAccepted(func() steps { return e.atOneNode(kinds[i]) }),
@@ -77,23 +80,6 @@ func (e *episode) atAllNodes(k nemesis.Kind) steps {
 	all := e.plain(e.fault(formOf(everywhere), nemesis.All))
 	if _, err := e.accept(all); err != nil { // a partition has sides
 		return e.plain(e.fault(formOf(k), nemesis.One))
-	}
-	return all
-}
-
-// withEachNode cuts the leader off together with each node in turn. If a scenario fixes more than
-// three nodes, some may have another role, such as a learner or a witness. It comes last, when the
-// hunt knows how long a failover takes.
-func (e *episode) withEachNode() (all steps) {
-	const part = "each-node"
-	mayDiffer := len(e.members()) > FewestNodes && !e.Chooses("cluster.nodes")
-	if !mayDiffer || !e.elects || !e.can("partition") || !e.owns(part) || !e.opens(part) {
-		return e.lacks("each fault has had its turn")
-	}
-	const most = 7 // such nodes mostly come last
-	for _, node := range slices.Backward(e.members()[max(0, len(e.members())-most):]) {
-		cut := e.strike("partition: [[%s, rest], followers]", node) // the node itself may lead
-		all = join(all, lasting(cut, e.beats(failover)), e.recovery(1))
 	}
 	return all
 }

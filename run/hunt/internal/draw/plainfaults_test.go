@@ -1,28 +1,32 @@
 package draw
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"schism/nemesis"
 )
 
-// The leader is cut off with each node in turn, but only if the nodes may have different roles.
-func TestPlainFaults_WithEachNode(t *testing.T) {
-	for set, want := range map[string]int{"cluster.nodes=4": 4, "cluster.nodes=3": 0, "workload.keys=2": 0} {
-		var pairs []string
-		for _, one := range runsOf(t, surveyed(t, store, set), Lessons{Leader: Leadership{Known: true}}, 48) {
-			one.Nemesis.Each(func(s *nemesis.Step) {
-				if text := fmt.Sprint(s.Fault); one.Recipe.Name == plainFaults && strings.Contains(text, "followers]") {
-					pairs = append(pairs, text)
-				}
-			})
+// The only run of a crash must not have a workload that overwrites what the crash has lost.
+func TestCrashes_ShowLosses(t *testing.T) {
+	s, covering := surveyed(t, store), []string{"multi-register", "mutex"}
+	replaced := 0
+	for n := 1; n <= 30; n++ {
+		if !slices.Contains(covering, byRecipe(t, s, "blackout", Lessons{}, n).Workload.Name) {
+			continue
 		}
-		if len(pairs) != want || len(slices.Compact(pairs)) != want {
-			t.Errorf("%s: %q", set, pairs)
+		replaced++
+		for _, name := range []string{"kills", "shutdowns"} {
+			if w := byRecipe(t, s, name, Lessons{}, n).Workload; w.WriteOnce == 0 {
+				t.Errorf("run %d of %s has the workload %s, and no key that is written once", n, name, w.Name)
+			}
 		}
+	}
+	if replaced == 0 {
+		t.Error("no run has drawn such a workload")
+	}
+	if w := byRecipe(t, surveyed(t, store, "workload.name=mutex"), "kills", Lessons{}, 1).Workload; w.Name != "mutex" {
+		t.Errorf("%s has replaced the workload of the scenario", w.Name)
 	}
 }
 

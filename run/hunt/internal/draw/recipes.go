@@ -101,6 +101,9 @@ func inGo() []*Recipe {
 			About: "Eight short kills, of one node or of all, and half of them under full load. " +
 				"It shows bugs of the recovery from disk."},
 
+		{Name: "each-partner", Scope: Theme, Weight: 6, Needs: elections, write: (*episode).eachPartner,
+			About: "The leader is cut off together with each node in turn. " +
+				"It shows learners and witnesses that count toward a majority."},
 		{Name: "large-values", Scope: Theme, Weight: 2, write: (*episode).largeValues,
 			About: "A node misses megabytes, and it or the leader fails while it catches up. " +
 				"It shows limits of frames and batches, and snapshots that get lost."},

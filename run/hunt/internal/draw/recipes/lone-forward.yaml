@@ -18,6 +18,7 @@ steps:
           - wait: $lag(0.75)
           - ask: {f: read, key: alone, at: nodes of head}
           - ask: {f: write, key: alone, at: nodes of head}
+          - ask: {f: read, key: alone, at: nodes of head} # else it would look like a lost write
           - wait: $beats($(0.5|1.25|1.25|2.5))
       - ask: {f: read, key: alone, at: nodes of head, repeat: true}
       - wait: $beats(4)
