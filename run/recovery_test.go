@@ -112,6 +112,8 @@ func TestRun_Recovery(t *testing.T) {
 			why: "No recovery: n1 still does not serve 2m0s after the last fault: its reads fail (no leader)"},
 		"a node follows no leader": {set: []string{defects("deposed-astray, leader-only")}, want: checker.Invalid,
 			why: "it follows no leader, although a majority follows n2"},
+		"a node has never joined": {want: checker.Invalid, why: "neither named a leader nor served a client",
+			set: []string{asked, defects("never-joins, no-positions, leader-only"), "cluster.nodes=5"}, end: 3 * time.Minute},
 		"a step has long waited for that node": {want: checker.Invalid, why: "not serve 2m0s", end: 150 * time.Second,
 			set: []string{defects("deposed-astray, leader-only"), "workload.duration=55s", "workload.rate=5/s",
 				"nemesis=[{at: 1s, sequence: [{for: 1s, partition: [n1, rest]}, {until: recovered, within: 50s}]}]"}},
@@ -230,6 +232,8 @@ func TestRun_UntilRecovered(t *testing.T) {
 		"a node applies nothing":    {"memory", "deposed-stuck", "recovered", false, 0},
 		"a write does not show it":  {"memory", "deposed-stuck", "written", true, 2 * time.Second},
 		"a node serves no more":     {"plain-memory", "deposed-astray", "recovered", false, 0},
+		"a node has never joined":   {"memory", "never-joins, no-positions", "recovered", false, 0},
+		"a node names no leader":    {"memory", "names-none, no-positions", "recovered", true, 2 * time.Second},
 		"only the leader ever does": {"plain-memory", "leader-only", "recovered", true, 2 * time.Second},
 	} {
 		virtually(t, name, func(t *testing.T) {

@@ -22,7 +22,8 @@
 //   - It fails the readiness check or the leader command, and no read through it succeeds.
 //   - Its reads or writes fail, although all nodes served them side by side before the first fault.
 //     So followers may refuse clients in a system where only the leader serves.
-//   - It names no leader or another leader than the majority.
+//   - It names no leader or another leader than the majority. A node that serves clients and never
+//     names a leader is excused.
 //   - No write succeeds that needs it.
 //
 // The cluster is not back if no node serves writes, or none serves reads, or none can read a

@@ -153,9 +153,24 @@ func (m *Monitor) notFollowing(ctx context.Context) string {
 		return err.Error()
 	}
 	for _, node := range nodes {
-		if why := o.Astray(node); why != "" {
+		if why := m.astray(node); why != "" {
 			return node + ": " + why
 		}
+	}
+	return ""
+}
+
+// astray describes a node that does not follow the leader, or returns "". A node that has never
+// named a leader may be unable to do so, or may not have joined yet. It is blamed only if it should
+// have served clients from the start, and never has.
+func (m *Monitor) astray(node string) string {
+	o := m.Observer
+	why := o.Astray(node)
+	switch {
+	case why == "" || o.EverNamedLeader(node):
+		return why
+	case o.Layout.Founders(m.Writers).Has(node) && !m.everServed(node):
+		return why + "; in the whole run, it has neither named a leader nor served a client"
 	}
 	return ""
 }

@@ -148,7 +148,7 @@ func (p *prober) ofNode(ctx context.Context, node string, check bool) failure {
 			return failure{node: node, why: "it is not ready: " + err.Error(), unready: true, dead: true}
 		}
 	}
-	astray := p.Observer.Astray(node)
+	astray := p.astray(node)
 	if astray == "" && slices.Contains(p.Behind, node) && !p.unheard(node) {
 		return failure{} // it is stuck or slow, which its lag shows
 	}

@@ -222,6 +222,13 @@ func (s *Service) EverWritten() bool {
 	return len(s.of(writes).last) > 0
 }
 
+// everServed reports whether any operation has succeeded at a node.
+func (s *Service) everServed(node string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.of(reads).last[node]+s.of(writes).last[node] > 0
+}
+
 // stalled reports whether the system has served writes, but none since the last fault began or
 // ended.
 func (s *Service) stalled() bool {

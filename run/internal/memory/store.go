@@ -21,12 +21,15 @@ const (
 	deposedLoads  = "deposed-loads"  // no defect: it applies nothing for loadTime
 	deposedSkips  = "deposed-skips"  // it skips the entries that it has missed
 	deposedDead   = "deposed-dead"   // it holds nothing more and never votes, but forwards requests
+	neverJoins    = "never-joins"    // the last node follows no leader from the start
 	forwardsAgain = "forwards-again" // a follower that missed the answer sends a write again
 	loadDelays    = "load-delays"    // each request of a client puts an election off
 	wedged        = "wedged"         // all leaders but the first refuse writes
 	rottenKey     = "rotten-key"     // after a failover, no node can read the key x
 	writesHang    = "writes-hang"    // with wedged: they never answer them
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
+	noPositions   = "no-positions"   // no defect: a status has no term and no position in the log
+	namesNone     = "names-none"     // no defect: the status of the last node never names a leader
 	threeReplicas = "three-replicas" // no defect: a write also needs two of n1, n2 and n3
 	noFailover    = "no-failover"    // no defect: only the first node can lead
 	slowCopies    = "slow-copies"    // no defect: the same until it has led for ten seconds in a row
@@ -44,7 +47,7 @@ const (
 )
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
-	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain,
+	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies}
 
@@ -145,6 +148,9 @@ func (c *Cluster) candidate() (best string) {
 
 // step elects a leader if that is due. Then the nodes follow it.
 func (c *Cluster) step() {
+	if c.has(neverJoins) {
+		c.nodes[c.lastNode()].away = time.Now().Add(24 * time.Hour)
+	}
 	if c.leader != "" && !c.hasMajority(c.leader) {
 		c.leader, c.vacant = "", time.Now()
 	}

@@ -60,12 +60,16 @@ func (s *system) SwitchedOn() []string                  { return s.Defects }
 func (*system) With(defects []string) systems.System    { return &system{Defects: defects} }
 
 func (*system) Status(ctx context.Context, to cluster.Node) (s systems.Status, err error) {
-	err = ask(ctx, to, func(_ *Cluster, n *node) {
-		s.Role = history.Role{Role: "follower", Term: n.term, Leader: n.leader}
+	err = ask(ctx, to, func(c *Cluster, n *node) {
+		s.Role = history.Role{Role: "follower", Leader: n.leader}
 		if n.leader == to.Name {
 			s.Role.Role = "leader"
+		} else if c.has(namesNone) && to.Name == c.lastNode() {
+			s.Leader = ""
 		}
-		s.Commit, s.Applied = uint64(n.applied), uint64(n.applied)
+		if !c.has(noPositions) {
+			s.Term, s.Commit, s.Applied = n.term, uint64(n.applied), uint64(n.applied)
+		}
 	})
 	return s, err
 }

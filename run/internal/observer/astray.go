@@ -3,13 +3,13 @@ package observer
 import "fmt"
 
 // Astray describes a node that does not follow the leader, although a majority does. It returns ""
-// for all other nodes, and for one that has never named a leader: it may be unable to do so.
+// for all other nodes.
 func (o *Observer) Astray(node string) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	fresh := o.fresh()
 	s, answers := fresh[node]
-	if !answers || !s.named || len(o.Layout.DataAt) > 1 { // each group may have a leader of its own
+	if !answers || len(o.Layout.DataAt) > 1 { // each group may have a leader of its own
 		return ""
 	}
 	for _, leader := range o.holding() {
@@ -27,4 +27,11 @@ func (o *Observer) Astray(node string) string {
 		return fmt.Sprintf("%s, although a majority follows %s", what, leader)
 	}
 	return ""
+}
+
+// EverNamedLeader reports whether a node has named a leader at any time of the run.
+func (o *Observer) EverNamedLeader(node string) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.seen[node].named
 }
