@@ -154,8 +154,9 @@ func TestRun_DiskHangs(t *testing.T) {
 		toggle()
 		time.AfterFunc(length, toggle)
 	}}
-	s := loadScenario(t, "../configs/raft/stale-read-local.yaml", "workload.rate=100/s")
-	s.Workload.Duration, s.Nemesis[0].At, s.Nemesis[0].Steps[0].For = 3*time.Second, time.Second, time.Second
+	// The nested step begins after the proof, so the hang meets the fault however long that takes.
+	s := loadScenario(t, "../configs/raft/stale-read-local.yaml", "workload.rate=100/s", "workload.duration=1m",
+		"workload.stop=after-faults", "nemesis=[{at: 1s, partition: [leader, rest], meanwhile: [{wait: 1s}]}]")
 	if _, err := Run(t.Context(), s, o); err != nil {
 		t.Fatal(err)
 	}
