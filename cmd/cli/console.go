@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"errors"
 	"io"
 	"os"
+	"syscall"
 
 	"schism/history"
 )
@@ -13,11 +15,15 @@ type console struct {
 	file *os.File
 	// pause keeps the lines about waits away while a write lasts, which is long if a pager reads it.
 	pause func() (resume func())
+	// closed interrupts the command when the reader of a pipe is gone. Further output is dropped.
+	closed func(cause error)
 }
 
 func (c console) Write(b []byte) (int, error) {
 	defer c.pause()()
-	if _, err := c.file.WriteString(history.Plain(string(b))); err != nil {
+	if _, err := c.file.WriteString(history.Plain(string(b))); errors.Is(err, syscall.EPIPE) {
+		c.closed(err)
+	} else if err != nil {
 		return 0, err
 	}
 	return len(b), nil

@@ -3,12 +3,14 @@
 package cli
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -89,5 +91,28 @@ func TestInterrupt_WhileReading(t *testing.T) {
 				t.Errorf("exit status %d, and it said %q", status, &said)
 			}
 		})
+	}
+}
+
+// If the reader of its output is gone, a run ends early, but still heals and checks.
+func TestInterrupt_ClosedPipe(t *testing.T) {
+	schism, out := testenv.Schism(t), filepath.Join(t.TempDir(), "run")
+	limit, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(limit, schism, "run", "stale-read-local", "--runtime", "process", "--out", out,
+		"--set", "workload.duration=10m")
+	pipe, err := cmd.StderrPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	for lines := bufio.NewScanner(pipe); lines.Scan() && !strings.Contains(lines.Text(), "▌ partition"); {
+	}
+	pipe.Close()
+	_ = cmd.Wait()
+	if _, err := os.Stat(filepath.Join(out, "result.json")); err != nil || cmd.ProcessState.ExitCode() != 141 {
+		t.Errorf("it ended with %v, want the status 141 and a result: %v", cmd.ProcessState, err)
 	}
 }

@@ -36,15 +36,25 @@ func execute(args []string) int {
 	defer stop()
 	root := rootCommand()
 	root.SetArgs(args)
-	ctx, stopWatching := watchWaits(ctx, root, args)
+	cmd := userCommand(root, args)
+	if cmd != nil {
+		// A closed pipe must not kill a command before it has removed its cluster. With signal.Ignore,
+		// the nodes would ignore SIGPIPE too.
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+	}
+	ctx, closed := context.WithCancelCause(ctx)
+	defer closed(nil)
+	ctx, stopWatching := watchWaits(ctx, cmd)
 	pause := func() func() { return pending.Pause(ctx) }
-	stderr := console{os.Stderr, pause}
-	root.SetOut(console{os.Stdout, pause})
+	stderr := console{os.Stderr, pause, closed}
+	root.SetOut(console{os.Stdout, pause, closed})
 	root.SetErr(stderr)
 	err := root.ExecuteContext(ctx)
 	stopWatching()
 	var judged exitStatus
 	switch {
+	case errors.Is(context.Cause(ctx), syscall.EPIPE):
+		return 128 + int(syscall.SIGPIPE) // as a shell reports that signal
 	case errors.As(err, &judged):
 		return int(judged)
 	case err == context.Canceled:
@@ -58,6 +68,15 @@ func execute(args []string) int {
 		return checker.ExitHarness
 	}
 	return checker.ExitAsExpected
+}
+
+// userCommand returns the command that args name, or nil if that is a node or a helper process.
+func userCommand(root *cobra.Command, args []string) *cobra.Command {
+	cmd, _, err := root.Find(args)
+	if err != nil || !cmd.HasParent() || cmd.Hidden || cmd.Parent().Hidden || cmd.Name() == "node" {
+		return nil
+	}
+	return cmd
 }
 
 // complaint returns the text of an error. A line break separates two errors there, so line breaks

@@ -11,12 +11,10 @@ import (
 	"schism/internal/pending"
 )
 
-// watchWaits makes the command that args name say what it waits for. Servers wait for nothing, and
-// hunts, recordings and replays have a status line.
-func watchWaits(ctx context.Context, root *cobra.Command, args []string) (_ context.Context, stop func()) {
-	cmd, _, err := root.Find(args)
-	if err != nil || !cmd.HasParent() || cmd.Hidden || cmd.Parent().Hidden ||
-		slices.Contains([]string{"hunt", "node", "record", "replay", "serve"}, cmd.Name()) {
+// watchWaits makes a command say what it waits for. Servers wait for nothing, and hunts, recordings
+// and replays have a status line.
+func watchWaits(ctx context.Context, cmd *cobra.Command) (_ context.Context, stop func()) {
+	if cmd == nil || slices.Contains([]string{"hunt", "record", "replay", "serve"}, cmd.Name()) {
 		return ctx, func() {}
 	}
 	say := func(line string) { fmt.Fprintln(os.Stderr, line) }
