@@ -173,7 +173,7 @@ func (s *State) repeated(f *Finding) string {
 	if first == nil || len(first.Repeats) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("In run %d, the logs repeat `%s`. ", f.Runs[0], strings.Join(first.Repeats, "` and `"))
+	return fmt.Sprintf(`In run %d, the logs repeat "%s". `, f.Runs[0], strings.Join(first.Repeats, `" and "`))
 }
 
 // Often says how often the anomaly comes back.

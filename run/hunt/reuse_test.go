@@ -128,10 +128,12 @@ func TestNeedsNewCluster_NamedKey(t *testing.T) {
 // needs. A finding names the runs that had its cluster before, and they stay.
 func TestHunt_EarlierRuns(t *testing.T) {
 	var past []string // the faults that the cluster has had
-	played := 0
+	played, nodes := 0, 0
 	play := func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		if on.cluster == nil {
-			past = nil
+			past, nodes = nil, len(s.Nodes())
+		} else if len(s.Nodes()) != nodes {
+			t.Errorf("%s needs the nodes %v, and gets a cluster of %d", s.Name, s.Nodes(), nodes)
 		} else if s.Nemesis.OnDisk() {
 			t.Errorf("%s needs disks that can fail, and gets an old cluster", s.Name)
 		}

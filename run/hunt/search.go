@@ -25,7 +25,7 @@ func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 			h.o.Say("! a cluster could not be removed: %v; `schism clean` tries again", err)
 		}
 	}
-	n := first
+	n, nodes := first, 0
 	defer func() {
 		end()
 		err = errors.Join(err, h.over(first, n))
@@ -37,9 +37,10 @@ func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 		} else if one.Scenario == nil {
 			continue
 		}
-		if needsNewCluster(one.Scenario) {
+		if needsNewCluster(one.Scenario) || len(one.Nodes()) != nodes {
 			end()
 		}
+		nodes = len(one.Nodes())
 		r, err := h.search(ctx, n, one, on)
 		if err != nil {
 			return err

@@ -312,11 +312,11 @@ func (fs Findings) Odds(i int) int {
 // StuckLike returns the first finding before finding i whose system has repeated the same error, or
 // -1. Both stay, because they may need different faults.
 func (fs Findings) StuckLike(i int) int {
-	return slices.IndexFunc(fs.All[:max(0, i)], func(other Finding) bool { return fs.stuckAlike(fs.All[i], other) })
+	return slices.IndexFunc(fs.All[:max(0, i)], func(other Finding) bool { return fs.repeatOneError(fs.All[i], other) })
 }
 
-// stuckAlike reports whether the systems in the first runs of two findings repeat the same error.
-func (fs Findings) stuckAlike(f, other Finding) bool {
+// repeatOneError reports whether the systems in the first runs of two findings repeat the same error.
+func (fs Findings) repeatOneError(f, other Finding) bool {
 	if len(f.Runs) == 0 || len(other.Runs) == 0 {
 		return false
 	}

@@ -46,9 +46,9 @@ type Turn struct {
 // plain-faults/kill for each part of an opening that is done.
 type Turns map[string]Turn
 
-// Draw returns the nth run of a hunt, and advances l.Turns. All runs of a group have the same
-// cluster. The last of them has a theme, so a hunt begins with quick runs, and a theme costs no
-// cluster. The error is ErrUnfit if no recipe applies to this run.
+// Draw returns the nth run of a hunt, and advances l.Turns. The runs of a group have the same
+// cluster, apart from sizedFor. The last of them has a theme, so a hunt begins with quick runs, and
+// a theme costs no cluster. The error is ErrUnfit if no recipe applies to this run.
 func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 	d, err := s.newDraft(l, seed, n)
 	if err != nil {
@@ -60,7 +60,7 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 	}
 	for _, scope := range scopes {
 		run.Recipe, err = d.writer().choose(scope, func(r *Recipe) (err error) {
-			run.Scenario, err = d.wholeRun(r)
+			run.Scenario, err = d.sizedFor(r).wholeRun(r)
 			return err
 		})
 		if !errors.Is(err, ErrUnfit) {
@@ -68,6 +68,15 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 		}
 	}
 	return run, err
+}
+
+// sizedFor gives the first turn of a theme the smallest cluster, unless that did not suit it. It
+// may be the only turn, and among more nodes, others make up for the one that the theme aims at.
+func (d draft) sizedFor(r *Recipe) draft {
+	if turn := d.lessons.Turns[r.Name]; r.Scope == Theme && turn.Due < firstRound && turn.Unfit == "" {
+		d.propose("cluster.nodes", FewestNodes)
+	}
+	return d
 }
 
 // waits reports whether a recipe of a scope has yet to have its first turn.

@@ -138,3 +138,20 @@ func TestChoose_KeepsFirstTurn(t *testing.T) {
 		t.Errorf("the next turn is %v, and the later ones are %v", first, later)
 	}
 }
+
+// The first turn of a theme may be its only one. It has three nodes and a workload that shows
+// losses. Later runs have the other sizes and workloads too.
+func TestDraw_FirstTurns(t *testing.T) {
+	had, hidden, large := make(map[string]bool), false, false
+	for _, one := range firstRuns(t, surveyed(t, store), Lessons{}, 160) {
+		hides := one.Workload.Name == "mutex" || one.Workload.Name == "multi-register"
+		big := one.Recipe.Scope == Theme && len(one.Layout().Founders(one.Nodes()).Nodes) > FewestNodes
+		if !had[one.Recipe.Name] && one.Recipe.Scope == Theme && (hides || big) {
+			t.Errorf("%s begins with %s on %v", one.Recipe.Name, one.Workload.Name, one.Nodes())
+		}
+		had[one.Recipe.Name], hidden, large = true, hidden || hides, large || big
+	}
+	if !hidden || !large {
+		t.Errorf("a later run has such a workload: %t; a later theme has more nodes: %t", hidden, large)
+	}
+}

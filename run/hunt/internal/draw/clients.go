@@ -55,14 +55,6 @@ func (d *draft) writeOnce(perSecond float64) {
 	}
 }
 
-// showLosses replaces a workload in which the next operation covers a lost write, and which has no
-// keys that are written once. A short hunt gives most recipes only one run.
-func (d *draft) showLosses() {
-	if name := d.base.Workload.Name; name == "multi-register" || name == "mutex" {
-		d.registers()
-	}
-}
-
 // pad lets the clients write values of up to this size. Half of them stay small, so a store that
 // refuses large ones is still tested.
 func (d *draft) pad(largest float64) {

@@ -21,7 +21,6 @@ func (e *episode) crashes(kind func() string) (all steps) {
 	if !e.can(kind()) {
 		return nil
 	}
-	e.showLosses()
 	e.writeOnce(100)
 	for round := range crashRounds {
 		var crash steps

@@ -39,12 +39,17 @@ func oneOf(values ...string) func(*rand.Rand, *draft) string {
 	return func(random *rand.Rand, _ *draft) string { return pick(random, values...) }
 }
 
-// drawWorkload chooses among the workloads that the client supports.
+// drawWorkload chooses among the workloads that the client supports. A short hunt gives most
+// recipes only one turn, so workloads that hide losses come only after those turns.
 func drawWorkload(random *rand.Rand, d *draft) string {
 	revealing := []string{"append", "list-append", "register"} // these workloads show the most
+	var hiding []string                                        // in these, the next operation covers a lost write
+	if d.waits(Theme, d.lessons.Turns) || d.waits(Episode, d.lessons.Turns) {
+		hiding = []string{"multi-register", "mutex"}
+	}
 	names := append(workload.Names(), slices.Repeat(revealing, 4)...)
 	return pick(random, filter(names, func(name string) bool {
-		return name == d.base.Workload.Name || slices.Contains(d.workloads, name)
+		return name == d.base.Workload.Name || slices.Contains(d.workloads, name) && !slices.Contains(hiding, name)
 	})...)
 }
 

@@ -20,7 +20,6 @@ func (e *episode) eachLeads() steps {
 		return nil
 	}
 	e.propose("workload.rate", perSecond(e.lessons.usualRate()))
-	e.showLosses()
 	e.writeOnce(50)
 	var written steps
 	// An election that never ends, or a node that follows no more, shows when a write needs it.

@@ -96,8 +96,6 @@ func (d *draft) set(values settings) {
 	const name, mix, largest = "workload.name", "workload.mix", "workload.largest-value"
 	if values[name] != "" {
 		d.prefer(values[name], values[mix])
-	} else if values["workload.write-once"] != "" {
-		d.showLosses()
 	}
 	for _, path := range slices.Sorted(maps.Keys(values)) {
 		if path != name && path != largest && (path != mix || values[name] == "") {

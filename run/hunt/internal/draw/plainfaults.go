@@ -26,9 +26,6 @@ func (e *episode) plainFaults() steps {
 	if !e.lessons.Leader.Known && len(e.base.Nodes()) >= FewestNodes {
 		e.guess()
 	}
-	if crashes(kinds[i]) || kinds[i].Traits.MayExit {
-		e.showLosses()
-	}
 	e.writeOnce(30)
 	return join(e.firstAccepted(func() steps { return e.atOneNode(kinds[i]) }),
 		e.firstAccepted(func() steps { return e.atAllNodes(kinds[i]) }))

@@ -7,29 +7,6 @@ import (
 	"schism/nemesis"
 )
 
-// The only run of a crash must not have a workload that overwrites what the crash has lost.
-func TestCrashes_ShowLosses(t *testing.T) {
-	s, covering := surveyed(t, store), []string{"multi-register", "mutex"}
-	replaced := 0
-	for n := 1; n <= 30; n++ {
-		if !slices.Contains(covering, byRecipe(t, s, "blackout", Lessons{}, n).Workload.Name) {
-			continue
-		}
-		replaced++
-		for _, name := range []string{"kills", "shutdowns"} {
-			if w := byRecipe(t, s, name, Lessons{}, n).Workload; w.WriteOnce == 0 {
-				t.Errorf("run %d of %s has the workload %s, and no key that is written once", n, name, w.Name)
-			}
-		}
-	}
-	if replaced == 0 {
-		t.Error("no run has drawn such a workload")
-	}
-	if w := byRecipe(t, surveyed(t, store, "workload.name=mutex"), "kills", Lessons{}, 1).Workload; w.Name != "mutex" {
-		t.Errorf("%s has replaced the workload of the scenario", w.Name)
-	}
-}
-
 // Half of the crashes meet a burst, unless the hunt has had to lower the load.
 func TestCrashes_InBurst(t *testing.T) {
 	for ease, want := range []int{crashRounds / 2, 0} {

@@ -20,7 +20,6 @@ func (e *episode) rewrites() (all steps) {
 	if i < 0 {
 		return e.lacks("no run has shown another file that is rewritten in place")
 	}
-	e.showLosses()
 	e.writeOnce(30)
 	// Most such files change at a start or in an election, whichever fault happened to come before.
 	m, within := files[i], e.lessons.Pace.Recovery.Round(crashTime)
