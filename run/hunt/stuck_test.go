@@ -118,7 +118,7 @@ func TestStuck_RepeatedErrors(t *testing.T) {
 	if !slices.Equal(runs, []int{2, 1, 2, 1}) {
 		t.Fatalf("the findings have %v runs, want 2, 1, 2, and 1 without an error", runs)
 	}
-	if status := h.state.Status(h.state.Findings[0]); !strings.Contains(status, "repeat `ERROR id * is unknown`.") {
+	if status := h.state.Status(h.state.Findings[0]); !strings.Contains(status, "repeat \"ERROR id * is unknown\".") {
 		t.Errorf("the status lacks the error: %s", status)
 	}
 	if status := h.state.Status(h.state.Findings[3]); strings.Contains(status, "logs") {

@@ -315,7 +315,7 @@ func (fs Findings) StuckLike(i int) int {
 	return slices.IndexFunc(fs.All[:max(0, i)], func(other Finding) bool { return fs.repeatOneError(fs.All[i], other) })
 }
 
-// repeatOneError reports whether the systems in the first runs of two findings repeat the same error.
+// repeatOneError reports whether the first runs of two findings repeat the same error.
 func (fs Findings) repeatOneError(f, other Finding) bool {
 	if len(f.Runs) == 0 || len(other.Runs) == 0 {
 		return false
