@@ -228,10 +228,15 @@ func poll(
 ) error {
 	ctx, cancel := clock.WithTimeout(run, within)
 	defer cancel()
-	for {
-		seen, holds, err := test(ctx)
+	for seen := ""; ; {
+		began := clock.Now(ctx)
+		now, holds, err := test(ctx)
 		if err != nil || holds {
 			return err
+		}
+		// A test that the limit has cut short only says how far it had come.
+		if seen == "" || ctx.Err() == nil || clock.Since(ctx, began) > within/4 {
+			seen = now
 		}
 		clock.Sleep(ctx, conditionPoll)
 		switch {
@@ -270,7 +275,16 @@ func (c Condition) fires(b *Board, mark int) int {
 
 // awaitCondition waits for a condition that is not about leaders.
 func (n *Nemesis) awaitCondition(ctx context.Context, c Condition, within time.Duration, mark int) error {
-	return poll(ctx, within, func(ctx context.Context) (string, bool, error) { return n.evaluate(ctx, c, mark) })
+	looked := clock.Now(ctx)
+	return poll(ctx, within, func(ctx context.Context) (string, bool, error) {
+		if (c.test == wrote || c.test == recovered) && clock.Since(ctx, looked) > within/4 {
+			if err := n.Env.admitLate(ctx); err != nil {
+				return "", false, err
+			}
+			looked = clock.Now(ctx)
+		}
+		return n.evaluate(ctx, c, mark)
+	})
 }
 
 // evaluate tests a condition once, and describes what it saw.

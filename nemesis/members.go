@@ -98,6 +98,28 @@ func (e *Env) Settle(ctx context.Context, leaders Leadership, say func(format st
 	return err
 }
 
+// admitLate records the additions that have taken effect after their steps gave up. Clients avoid
+// such a node until then, so no write may succeed while it leads.
+func (e *Env) admitLate(ctx context.Context) (err error) {
+	if e.Members == nil {
+		return nil
+	}
+	for _, node := range e.roster().with(joining) {
+		m, added := &mover{Env: e, node: node, limit: 2 * time.Second}, e.Roster.seat(node).added
+		if proved, seen := m.listed(ctx, true); !proved || !m.knowsItself(ctx, &seen) {
+			continue
+		}
+		err = errors.Join(err, e.changing.change(nil, 0, func(held, _ []string) error {
+			if s := e.Roster.seat(node); slices.Contains(held, node) || s.standing != joining || s.added != added {
+				return nil // another step has taken the node over
+			}
+			e.Roster.update(node, func(s *seat) { s.declined = true }) // a step may ask for it again
+			return e.stand(node, member)
+		}))
+	}
+	return err
+}
+
 // outcome is the common part of strikes that do their work beside the steps inside them, and leave
 // nothing to undo.
 type outcome struct {

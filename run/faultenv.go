@@ -38,7 +38,7 @@ func (r *run) newMonitor() *health.Monitor {
 		Observer: r.watch, Readers: r.s.Readers(), Writers: r.s.Writers(), Slowest: r.s.Slowest(),
 		Crashed: r.journal.exited.has, Share: func() float64 { return processorShare(meter) },
 		Disturbed: func() bool { return r.journal.exited.disturbed() || machine.MemoryKills() > r.journal.killsBefore },
-		Recovered: r.o.Hunt.Recovered,
+		Recovered: r.o.Hunt.Recovered, Disagreement: r.disagreement,
 	}
 	m.Direct = cmp.Or(r.s.Workload.Retry, workload.RetryNone) == workload.RetryNone
 	return m

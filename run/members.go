@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/clock"
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/pending"
@@ -52,6 +53,41 @@ func (r *run) checkLists(ctx context.Context) error {
 	return err
 }
 
+// disagreement describes two members whose lists differ, or returns "".
+func (r *run) disagreement(ctx context.Context) (string, error) {
+	if !r.s.Nemesis.ChangesMembers() {
+		return "", nil
+	}
+	return r.lists().Disagreement(ctx, r.watch.Present())
+}
+
+// compareLists reports members that never agree on a change without an outcome, although they all
+// follow one leader. Either outcome is right, but completing the change would repair a wrong list.
+func (r *run) compareLists(ctx context.Context) {
+	const pause, askLimit = time.Second, 10 * time.Second
+	if len(r.roster.Members().Unsure) == 0 {
+		return
+	}
+	pending.Next(ctx, "the members to agree on their lists")
+	limit := time.Duration(float64(r.bounds.recover) / max(health.LeastShare, r.health.Share()))
+	differ := func() string {
+		ctx, cancel := clock.WithTimeout(ctx, askLimit)
+		defer cancel()
+		if how, _ := r.disagreement(ctx); how != "" && r.health.United(ctx) { // a missing list proves nothing
+			return how
+		}
+		return ""
+	}
+	for began, how := clock.Now(ctx), differ(); how != ""; how = differ() {
+		if waited := clock.Since(ctx, began); waited >= limit {
+			r.journal.incident(cluster.Incident{Kind: history.WrongMembers,
+				What: fmt.Sprintf("%v after the last fault, %s", waited.Round(time.Second), how)})
+			return
+		}
+		clock.Sleep(ctx, pause)
+	}
+}
+
 // settleMembers ends the changes of members that a fault has interrupted. Then it sends a write to
 // each removed node: if that node wrongly acknowledges it, the last reads show a lost write. It
 // returns the next process number that is free.
@@ -59,6 +95,7 @@ func (r *run) settleMembers(ctx context.Context, p history.Process) (history.Pro
 	if !r.s.Nemesis.ChangesMembers() || r.quorumLost(ctx) {
 		return p, nil
 	}
+	r.compareLists(ctx)
 	pending.Next(ctx, "the changes of members to end")
 	err := r.journal.env.Load().Settle(ctx, r.watch, r.log.Event)
 	switch {

@@ -32,6 +32,7 @@ nemesis: [{at: 1s, sequence: [`+steps+`, {wait: 2s}]}]
 }
 
 func TestRun_Members(t *testing.T) {
+	const abandoned = "{cut: all->all, at-once: true, meanwhile: [{remove: n3}]}"
 	const noMajority = "{kill: [n1, n2], meanwhile: [%s]}"
 	during := func(step string) string { return strings.Replace(noMajority, "%s", step, 1) }
 	defect := func(name string) []string { return []string{"cluster.options.defects=[" + name + "]"} }
@@ -76,6 +77,14 @@ func TestRun_Members(t *testing.T) {
 			"n3 was removed from the cluster at 1.0", "n1 n2"},
 		"a list stays wrong": {"{add: n4}, {restart: n2}", defect("restart-forgets"), checker.Invalid,
 			"Wrong members: n2 lists n1, n2, n3 at the end", "n1 n2 n3 n4"},
+		"an abandoned removal": {abandoned, nil, checker.Valid, "the removal of n3 has no outcome", "n1 n2"},
+		"one node keeps it": {abandoned + ", {until: recovered, within: 5s}", defect("keeps-removal"),
+			checker.Invalid, "after the last fault, n1 lists the members n1, n2, but n2 lists n1, n2, n3", "n1 n2"},
+		"a node joins late, and leads": {"{partition: [n4, rest], meanwhile: [{add: n4}]}, {wait: 1s}, {transfer: n4}, " +
+			"{until: written, within: 8s}, {add: n4}", defect("offers, leader-only"), checker.Valid,
+			"n4 is still a member", "n1 n2 n3 n4"},
+		"a later step would repair the list": {"{add: n4}, {restart: n2}, {until: recovered, within: 5s}, {remove: n2}",
+			defect("restart-forgets"), checker.Invalid, "Wrong members: n2 lists n1, n2, n3 at the end", "n1 n2 n3 n4"},
 		"a member follows no leader": {"{add: n4}, {partition: [n1, rest], for: 2s}", defect("deposed-astray"),
 			checker.Invalid, "No recovery: n1", "n1 n2 n3 n4"},
 

@@ -55,6 +55,23 @@ func (l Lists) Wrong(ctx context.Context, nodes, members []string) (lists map[st
 	}
 }
 
+// Disagreement describes two nodes that list different members now, or returns "".
+func (l Lists) Disagreement(ctx context.Context, nodes []string) (string, error) {
+	var first string
+	for i, node := range nodes {
+		list, err := l.Membership.List(ctx, cluster.Node{Name: node, Cluster: l.Rostered})
+		if err != nil {
+			return "", fmt.Errorf("%s shows no list of the members: %w", node, err)
+		}
+		if own := strings.Join(entries(list), ", "); i == 0 {
+			first = own
+		} else if own != first {
+			return fmt.Sprintf("%s lists the members %s, but %s lists %s", nodes[0], first, node, own), nil
+		}
+	}
+	return "", nil
+}
+
 func entries(list map[string]bool) []string {
 	all := []string{}
 	for _, name := range slices.Sorted(maps.Keys(list)) {

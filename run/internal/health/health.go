@@ -30,6 +30,8 @@ type Monitor struct {
 	Disturbed func() bool              // something has happened to the cluster that no fault ordered
 	Share     func() float64           // the share of a processor that a busy process gets; 1 if idle
 	Recovered func(took time.Duration) // hears how long each recovery of the schedule took; may be nil
+	// Disagreement describes two nodes that list different members, or returns "".
+	Disagreement func(context.Context) (string, error)
 
 	Service
 }
@@ -93,8 +95,9 @@ func (m *Monitor) Back(ctx context.Context, node string) error {
 	return m.Observer.AwaitApplied(ctx, node)
 }
 
-// recovered says which member does not yet follow the leader, or does not serve as it did before
-// the first fault. The error names one that has exited, for which it is no use to wait.
+// recovered says which member does not yet follow the leader, does not serve as it did before the
+// first fault, or lists other members than the rest. The error names one that has exited, for which
+// it is no use to wait.
 func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 	if err := m.gone(ctx); err != nil {
 		return "", err
@@ -110,10 +113,22 @@ func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 		return "", err
 	}
 	missing = cmp.Or(m.notResumed(m.at(reads), m.at(writes)), late)
+	if missing == "" { // the next restart could repair a wrong list
+		if missing, err = m.Disagreement(ctx); err != nil {
+			missing = err.Error()
+		}
+	}
 	if took := m.sinceFault(); missing == "" && took > 0 && m.Recovered != nil {
 		m.Recovered(took)
 	}
 	return missing, nil
+}
+
+// United reports whether the system has written since the last fault, all members follow its
+// leader, and nothing else can explain a difference between them.
+func (m *Monitor) United(ctx context.Context) bool {
+	serves := m.wroteAgain(m.Writers)
+	return serves && !m.harmed && !m.Disturbed() && m.notFollowing(ctx) == "" && ctx.Err() == nil
 }
 
 // gone reports a member that has exited by itself, and is still down.

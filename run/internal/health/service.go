@@ -191,10 +191,17 @@ func (s *Service) Waits() bool {
 // back reports whether the system has served a write since the last fault that struck, and each
 // node what it owes.
 func (s *Service) back(readers, writers []string) bool {
+	wrote := s.wroteAgain(writers)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	recent := func(node string) bool { return s.of(writes).last[node] >= s.changed }
-	return slices.ContainsFunc(writers, recent) && s.idleSince(s.changed, readers, writers) == ""
+	return wrote && s.idleSince(s.changed, readers, writers) == ""
+}
+
+// wroteAgain reports whether one of some nodes has served a write since the last fault that struck.
+func (s *Service) wroteAgain(nodes []string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(nodes, func(node string) bool { return s.of(writes).last[node] >= s.changed })
 }
 
 // WasAway reports whether a fault has stopped a node or cut it off since it joined.

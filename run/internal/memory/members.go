@@ -42,6 +42,7 @@ func (members) List(ctx context.Context, at cluster.Node) (map[string]bool, erro
 		for _, name := range n.lists {
 			votes[name] = true
 		}
+		delete(votes, n.omits)
 	})
 	return votes, err
 }
@@ -59,6 +60,11 @@ func (members) Add(ctx context.Context, at cluster.Node, name string) (string, e
 }
 
 func (members) Remove(ctx context.Context, at cluster.Node, name string) error {
+	_ = ask(ctx, at, func(c *Cluster, n *node) { // the next call has the same error
+		if c.has(keepsRemoval) && n.leader == at.Name {
+			n.omits = name
+		}
+	})
 	return change(ctx, at, func(c *Cluster) error {
 		c.members = slices.DeleteFunc(slices.Clone(c.members), func(n string) bool { return n == name })
 		return nil

@@ -39,6 +39,7 @@ const (
 	ignoresChanges = "ignores-changes" // it accepts them, and does nothing
 	revertsChanges = "reverts-changes" // a new leader goes back to the first members
 	restartForgets = "restart-forgets" // a restarted node lists the first members for good
+	keepsRemoval   = "keeps-removal"   // a leader without a majority drops a member from its own list
 	cannotStart    = "cannot-start"    // in an upgrade: the node exits at its start
 
 	offers            = "offers"             // no defect: it has a transfer and maintenance, unless it declines
@@ -48,7 +49,7 @@ const (
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone,
-	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart,
+	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies}
 
 const (
@@ -76,6 +77,7 @@ type node struct {
 	crashes bool     // at its start
 	starts  int      // so far
 	lists   []string // as members
+	omits   string   // from that list
 	term    uint64
 	leader  string
 	deposed bool
