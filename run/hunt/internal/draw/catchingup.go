@@ -58,5 +58,5 @@ func (e *episode) catchingUp(burst bool) steps {
 	if slow.Fault != nil {
 		round = during(slow, round)
 	}
-	return join(round, e.recovery(1), e.rely())
+	return join(round, e.recovery(1), e.rely(), e.inspect())
 }

@@ -19,7 +19,8 @@ func (e *episode) comeback() steps {
 		e.victims, inner = nemesis.Leader, e.untilReplaced()
 	}
 	away := e.fault(isolating(kind), same)
-	if e.chance(30) { // it will need a snapshot
+	far := e.chance(50) // it will need a snapshot
+	if far {
 		inner = join(inner, e.fallingBehind())
 	} else {
 		inner = join(inner, e.wait(unnoticed, 1, failover, 2*failover))
@@ -29,7 +30,7 @@ func (e *episode) comeback() steps {
 	switch {
 	case e.elects && e.chance(25): // it returns into an election
 		return during(away, inner, e.secondLeader(e.fault(isolating(other), nemesis.Leader), away))
-	case call != nil && e.chance(70):
+	case call != nil && far && e.chance(70): // a few entries need no new files
 		within := e.beats(failover) + e.lessons.Startup.Round(time.Second)
 		inner = join(inner, steps{{Until: nemesis.UntilMoment(call), For: within, End: away.Name}}, e.crash(same))
 	case e.can("kill") && e.chance(70):
@@ -69,26 +70,4 @@ func (w *writer) callOfCatchUp(node nemesis.Selector) *nemesis.Moment {
 		return nil
 	}
 	return diskCall{pick(w.random, false, true, true), pick(w.random, names...)}.at(node)
-}
-
-// promote returns steps that make the victim the leader, or give it the chance.
-func (e *episode) promote() steps {
-	if !e.elects {
-		return nil
-	}
-	back := e.recovery(unnoticed)
-	if e.can("transfer") {
-		return join(back, during(e.fault("transfer: $nodes", same)))
-	}
-	kind, ok := e.deposing()
-	if !ok {
-		return nil
-	}
-	if !e.Leads || !e.canRely() || !e.can("kill") {
-		return join(back, during(e.fault(isolating(kind), nemesis.Leader), e.untilReplaced()))
-	}
-	// The other follower misses the last writes, so it cannot win.
-	apart := e.fault(otherFollower, same)
-	kill := during(e.strike("kill: leader"), end(apart), e.untilReplaced(), wait(e.beats(unnoticed)))
-	return join(back, during(apart, e.untilWritten(), kill))
 }

@@ -3,7 +3,6 @@ package draw
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"schism/nemesis"
 )
@@ -49,11 +48,7 @@ func (e *episode) inTurnDown(kind string, written steps) steps {
 	down = func(turn int, last step) steps {
 		inner := written
 		if turn > 0 {
-			read := readAll(nemesis.Selector(minority(turn + 1)[0]),
-				max(e.beats(2*failover), 3*time.Second)+e.lessons.Startup)
-			if e.can("load") { // else new keys may come faster than a slow system reads them
-				read = e.atRate(0, read)
-			}
+			read := e.readAllAtRest(nemesis.Selector(minority(turn + 1)[0]))
 			inner = join(end(last), written, read, wait(e.beat))
 		} else if written == nil {
 			inner = e.takeover()

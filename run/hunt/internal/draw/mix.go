@@ -148,7 +148,8 @@ func (w *writer) needsClients(list steps) (needs bool) {
 		_, onDisk := s.Fault.(nemesis.OnDisk)
 		traits := kindOf(*s).Traits
 		needs = needs || traits.Incidental || onDisk && traits.MayExit || s.Names(history.Clients) ||
-			waitsForWrite(*s) || s.Until == nemesis.UntilLeaderChanged && w.base.Cluster.GuessLeader
+			waitsForWrite(*s) || s.Until.Moment() != nil ||
+			s.Until == nemesis.UntilLeaderChanged && w.base.Cluster.GuessLeader
 	})
 	return needs
 }

@@ -37,12 +37,13 @@ func (l Lessons) usualRate() float64 {
 	return math.Round(max(10, rate/float64(int(1)<<l.Ease)))
 }
 
-// burst returns a high rate, or a lower one that the system can serve beside the other runs.
+// burst returns a high rate, or a lower one that already keeps the system busy. That is above its
+// capacity, which was measured on a busy machine, and without the requests that followers refuse.
 func (l Lessons) burst(rate float64) float64 {
 	if l.Pace.Capacity == 0 {
 		return rate
 	}
-	return math.Round(min(rate, max(l.Pace.Capacity/2, 4*l.usualRate())))
+	return math.Round(min(rate, max(3*l.Pace.Capacity, 4*l.usualRate())))
 }
 
 // shortTimeout returns the shortest time-out in which nearly all operations succeed.

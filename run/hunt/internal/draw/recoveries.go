@@ -75,7 +75,7 @@ func (e *episode) recoveries() (all steps) {
 			}
 		}
 	}
-	return join(all, lasting(e.strike("kill: %s", node), crashTime), e.recovery(1))
+	return join(all, lasting(e.strike("kill: %s", node), crashTime), e.next(node).promote(), e.recovery(1))
 }
 
 // interrupted writes a kill of a node, the steps of its absence, and a crash at a call that it

@@ -4,6 +4,7 @@ weight: 4
 needs: [three-nodes]
 steps:
   - delay: {by: $beats($(0.33|0.5|0.75)), jitter: $beats(0.3), links: all->all}
+    at-once: true # the leader may soon step down
     meanwhile:
       - {$crash: $($nodes|all), for: 10ms}
       - wait: $beats($(0.5|0.75|1|1.25|1.5))

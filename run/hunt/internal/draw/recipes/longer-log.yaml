@@ -5,8 +5,9 @@ needs: [elections, short-timeouts] # else all clients would wait at the first le
 steps:
   - partition: [leader, rest]
     name: first
+    at-once: true
     meanwhile:
-      - wait: $beats(0.33)
+      - {load: 300/s, for: $lag(0.5)} # it may soon step down
       - load: 5/s
         meanwhile:
           - {until: leader changed, within: $patience}
