@@ -47,7 +47,7 @@ type Turn struct {
 type Turns map[string]Turn
 
 // Draw returns the nth run of a hunt, and advances l.Turns. The runs of a group have the same
-// cluster, apart from sizedFor. The last of them has a theme, so a hunt begins with quick runs, and
+// cluster, apart from turnOf. The last of them has a theme, so a hunt begins with quick runs, and
 // a theme costs no cluster. The error is ErrUnfit if no recipe applies to this run.
 func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 	d, err := s.newDraft(l, seed, n)
@@ -60,7 +60,7 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 	}
 	for _, scope := range scopes {
 		run.Recipe, err = d.writer().choose(scope, func(r *Recipe) (err error) {
-			run.Scenario, err = d.sizedFor(r).wholeRun(r)
+			run.Scenario, err = d.turnOf(r)
 			return err
 		})
 		if !errors.Is(err, ErrUnfit) {
@@ -70,13 +70,16 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 	return run, err
 }
 
-// sizedFor gives the first turn of a theme the smallest cluster, unless that did not suit it. It
+// turnOf is wholeRun, but the first turn of a theme gets the smallest cluster if that suits it. It
 // may be the only turn, and among more nodes, others make up for the one that the theme aims at.
-func (d draft) sizedFor(r *Recipe) draft {
-	if turn := d.lessons.Turns[r.Name]; r.Scope == Theme && turn.Due < firstRound && turn.Unfit == "" {
-		d.propose("cluster.nodes", FewestNodes)
+func (d draft) turnOf(r *Recipe) (*scenario.Scenario, error) {
+	if small := d; r.Scope == Theme && d.lessons.Turns[r.Name].Due < firstRound && len(d.members()) > FewestNodes {
+		small.propose("cluster.nodes", FewestNodes)
+		if s, err := small.wholeRun(r); !errors.Is(err, ErrUnfit) {
+			return s, err
+		}
 	}
-	return d
+	return d.wholeRun(r)
 }
 
 // waits reports whether a recipe of a scope has yet to have its first turn.

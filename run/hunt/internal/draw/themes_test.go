@@ -151,3 +151,23 @@ func TestRecoveries(t *testing.T) {
 		}
 	}
 }
+
+// Only the leader serves, so a node that has skipped entries shows that only when it leads.
+func TestInspect(t *testing.T) {
+	for _, inspects := range []bool{true, false} {
+		in := inMemory(t, "memory", "leader-only, deposed-skips", "timeouts.election=300ms", "checks=[linearizable]",
+			"workload.write-once=50%")
+		e := &episode{writer: newWriter(t, in, 1), recipe: "test", victims: "n1"}
+		all := join(lasting(e.strike("partition: [n1, rest]"), 2*time.Second), e.recovery(1))
+		if inspects {
+			all = join(all, e.inspect())
+		}
+		s, err := e.accept(all)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r, _ := runInMemory(t, s); slices.Contains(r.Found(), checker.StaleRead) != inspects {
+			t.Errorf("the run is %v with %v: %q\n%v", r.Verdict, r.Found(), r.Why, s.Nemesis)
+		}
+	}
+}
