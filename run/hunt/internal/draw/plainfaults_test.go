@@ -22,3 +22,19 @@ func TestCrashes_InBurst(t *testing.T) {
 		}
 	}
 }
+
+// The first run of a crash must show what it has lost, unless the scenario names the workload.
+func TestCrashes_ShowLosses(t *testing.T) {
+	s, covering := surveyed(t, store), []string{"multi-register", "mutex"}
+	for n := 1; n <= 30; n++ {
+		for _, name := range []string{"kills", "shutdowns"} {
+			w := byRecipe(t, s, name, Lessons{}, n).Workload
+			if slices.Contains(covering, w.Name) || w.Name == "register" && w.WriteOnce == 0 {
+				t.Errorf("run %d of %s has the workload %s, and no key that is written once", n, name, w.Name)
+			}
+		}
+	}
+	if w := byRecipe(t, surveyed(t, store, "workload.name=mutex"), "kills", Lessons{}, 1).Workload; w.Name != "mutex" {
+		t.Errorf("%s has replaced the workload of the scenario", w.Name)
+	}
+}
