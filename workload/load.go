@@ -40,6 +40,16 @@ func (r *Runner) SetRate(rate *Rate) (begun int) {
 	return r.load.begun
 }
 
+// fullRate returns the runner's rate, or that of SetRate if it is higher.
+func (r *Runner) fullRate() Rate {
+	r.load.mu.Lock()
+	defer r.load.mu.Unlock()
+	if r.load.rate == nil {
+		return r.Rate
+	}
+	return max(r.Rate, *r.load.rate)
+}
+
 // Begun returns the number of operations that the clients have begun.
 func (r *Runner) Begun() int {
 	r.load.mu.Lock()

@@ -74,3 +74,18 @@ func TestRunner_SetRate(t *testing.T) {
 		})
 	}
 }
+
+// Under a higher load, clients also try more often at a node that refuses them.
+func TestRunner_SetRateShortensPauses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		refuses := clientFunc(func(context.Context, Op) Answer { return Answer{Kind: history.Fail, Error: "no leader"} })
+		r := &Runner{Nodes: []string{"n1"}, Clients: 10, Timeout: time.Second, Rate: 5,
+			Generator: NewRegister(someKeys), Recorder: &counter{}, Dial: func(string) Client { return refuses }}
+		r.SetRate(new(Rate(50)))
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		if err := r.Run(ctx); err != nil || r.Begun() < 900 {
+			t.Errorf("%d operations in 20 s at 50/s; error: %v", r.Begun(), err)
+		}
+	})
+}

@@ -159,7 +159,7 @@ func (r *Runner) longestPause() time.Duration {
 	if r.Rate <= 0 {
 		return lastPause
 	}
-	return max(lastPause, time.Duration(float64(r.Clients)/float64(r.Rate)*float64(time.Second)))
+	return max(lastPause, time.Duration(float64(r.Clients)/float64(r.fullRate())*float64(time.Second)))
 }
 
 func (r *Runner) client(ctx context.Context, i int) error {
@@ -183,7 +183,7 @@ func (r *Runner) client(ctx context.Context, i int) error {
 			process = r.replace(process)
 		case followed: // after a pause, the write might reach a node that has just come back
 		case !history.Served(a.Kind, a.Error):
-			clock.Sleep(ctx, pause-time.Since(began)) // a timeout has already used up this time
+			clock.Sleep(ctx, min(pause, r.longestPause())-time.Since(began)) // a timeout has already used up this time
 			pause = min(2*pause, r.longestPause())
 		default:
 			pause = firstPause
