@@ -261,6 +261,11 @@ func (n *Nemesis) picker(step *Step, random *rand.Rand) *Picker {
 	p.steps, p.offers, p.length = &n.Env.chosen, n.Env.Offers, step.fixedLength()
 	p.within(n.Env.Layout, step)
 	p.prefer(n.Env.roster(), step)
+	if step.Fault != nil {
+		if kind, _ := Find(step.Fault.Kind()); kind.Form.Class == StopsNodes {
+			p.up = n.Env.down.free
+		}
+	}
 	return p
 }
 

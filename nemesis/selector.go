@@ -194,6 +194,8 @@ type Picker struct {
 	// passed are those that it chooses only by their names or roles, because they are no members; for
 	// add, because they are. In a fault of links, they are a part of the rest.
 	passed []string
+	// up returns the nodes that no fault keeps down. It is nil unless the step needs such a node.
+	up     func(nodes []string) []string
 	links  bool
 	layout history.Layout
 	length time.Duration // of the fault; 0: unknown
@@ -329,6 +331,9 @@ func (p *Picker) take(s Selector, among []string) ([]string, error) {
 		return nil, fmt.Errorf("%s can pick only %d of %d nodes: other selectors have picked the rest", s, len(free), n)
 	case n < len(free):
 		p.random.Shuffle(len(free), func(i, j int) { free[i], free[j] = free[j], free[i] })
+		if s == OneFollower && p.up != nil {
+			free = slices.Concat(p.up(slices.Clone(free)), free)
+		}
 	}
 	chosen := free[:n]
 	slices.SortFunc(chosen, p.order)
