@@ -54,6 +54,8 @@ func Causes(h *history.History, a checker.Anomaly) []*history.FaultLife {
 			return 1
 		case slices.Contains(r.Nodes, node) || cuts:
 			return 2
+		case r.Load != "":
+			return 4
 		}
 		return 3
 	}
