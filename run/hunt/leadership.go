@@ -46,7 +46,7 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 		l.Late = gap
 	}
 	if !killed {
-		l.AfterCut, how = gap, "cut off"
+		l.AfterCut, l.QuickestCut, how = gap, slices.Min(gaps), "cut off"
 		l.lateFailover()
 	}
 	if killed || !l.Known {

@@ -145,7 +145,8 @@ func TestDraw_FirstTurns(t *testing.T) {
 	had, hidden, large := make(map[string]bool), false, false
 	for _, one := range firstRuns(t, surveyed(t, store), Lessons{}, 160) {
 		hides := one.Workload.Name == "mutex" || one.Workload.Name == "multi-register"
-		big := one.Recipe.Scope == Theme && len(one.Layout().Founders(one.Nodes()).Nodes) > FewestNodes
+		big := one.Recipe.Scope == Theme && one.Recipe.Name != "each-partner" && // it needs more nodes
+			len(one.Layout().Founders(one.Nodes()).Nodes) > FewestNodes
 		if !had[one.Recipe.Name] && one.Recipe.Scope == Theme && (hides || big) {
 			t.Errorf("%s begins with %s on %v", one.Recipe.Name, one.Workload.Name, one.Nodes())
 		}

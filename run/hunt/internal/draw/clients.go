@@ -84,17 +84,24 @@ func (e *episode) atRate(perSecond float64, inner ...steps) steps {
 	return during(e.strike("load: %.0f/s", perSecond), inner...)
 }
 
-// sparingClients lowers the load, so that some clients are still free when the next leader is
-// elected. Where nodes pass writes on, all of them would wait for the old one until it steps down.
-func (e *episode) sparingClients(inner steps) steps {
+// awaitingLeader sets a load under which the next leader soon gets its first write: an old lease
+// may outlast the election by only a moment. If followers refuse writes, clients try often. If they
+// pass writes on, clients try seldom, or all of them would still wait for the old leader.
+func (e *episode) awaitingLeader(inner steps) steps {
 	load := e.base.Workload
+	if !e.lessons.Leader.Forwards {
+		if often := e.lessons.burst(200); e.canRaiseLoad() && 0 < load.Rate && float64(load.Rate) < often {
+			return e.atRate(often, inner)
+		}
+		return inner
+	}
 	free := load.Clients
 	if load.Watchers {
 		free -= len(e.base.Readers())
 	}
-	rate := max(2, float64(free)/min(load.Timeout, e.beats(failover)).Seconds())
-	if !e.lessons.Leader.Forwards || !e.can("load") || 0 < load.Rate && float64(load.Rate) <= rate {
+	seldom := max(2, float64(free)/min(load.Timeout, e.beats(failover)).Seconds())
+	if !e.can("load") || 0 < load.Rate && float64(load.Rate) <= seldom {
 		return inner
 	}
-	return e.atRate(rate, inner)
+	return e.atRate(seldom, inner)
 }

@@ -42,11 +42,11 @@ func oneOf(values ...string) func(*rand.Rand, *draft) string {
 // drawWorkload chooses among the workloads that the client supports. A short hunt gives most
 // recipes only one turn, so workloads that hide losses come only after those turns.
 func drawWorkload(random *rand.Rand, d *draft) string {
-	revealing := []string{"append", "list-append", "register"} // these workloads show the most
-	var hiding []string                                        // in these, the next operation covers a lost write
+	var hiding []string // in these, the next operation covers a lost write
 	if d.waits(Theme, d.lessons.Turns) || d.waits(Episode, d.lessons.Turns) {
 		hiding = []string{"multi-register", "mutex"}
 	}
+	revealing := []string{"append", "list-append", "register"} // these show the most
 	names := append(workload.Names(), slices.Repeat(revealing, 4)...)
 	return pick(random, filter(names, func(name string) bool {
 		return name == d.base.Workload.Name || slices.Contains(d.workloads, name) && !slices.Contains(hiding, name)

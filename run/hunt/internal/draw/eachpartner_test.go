@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The leader is cut off with each node in turn, but only if the nodes may have different roles.
+// The leader is cut off with each node in turn if the nodes may have different roles.
 func TestEachPartner(t *testing.T) {
 	one := byRecipe(t, surveyed(t, store, "cluster.nodes=4"), "each-partner", Lessons{}, 1)
 	var pairs []string
@@ -16,9 +16,12 @@ func TestEachPartner(t *testing.T) {
 	if len(pairs) != 4 || len(slices.Compact(pairs)) != 4 {
 		t.Errorf("the faults are %q", pairs)
 	}
-	for _, set := range []string{"cluster.nodes=3", "workload.keys=2"} {
-		if _, err := tryRecipe(t, surveyed(t, store, set), "each-partner", Lessons{}, 1); !errors.Is(err, ErrUnfit) {
-			t.Errorf("%s: the error is %v", set, err)
-		}
+	one = byRecipe(t, surveyed(t, store), "each-partner", Lessons{}, 1)
+	if len(one.Nodes()) != 5 || len(one.Nemesis.Faults(one.Workload.Duration)) != 2 {
+		t.Errorf("%d equal nodes get the faults %v", len(one.Nodes()), one.Nemesis)
+	}
+	_, err := tryRecipe(t, surveyed(t, store, "cluster.nodes=3"), "each-partner", Lessons{}, 1)
+	if !errors.Is(err, ErrUnfit) {
+		t.Errorf("with three nodes, the error is %v", err)
 	}
 }

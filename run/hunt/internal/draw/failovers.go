@@ -65,7 +65,8 @@ func (e *episode) failovers() (all steps) {
 // beatOfCuts returns the beat for faults that make a node silent. It is the usual one, unless the
 // system notices those much later.
 func (w *writer) beatOfCuts() time.Duration {
-	if slow := min(w.lessons.Leader.AfterCut/2, 10*time.Second); slow > w.beat*3/2 {
+	l := w.lessons.Leader
+	if slow := min(cmp.Or(l.QuickestCut, l.AfterCut)/2, 10*time.Second); slow > w.beat*3/2 {
 		return slow.Round(10 * time.Millisecond)
 	}
 	return w.beat

@@ -54,7 +54,7 @@ func (e *episode) round(r *Recipe) steps {
 	}
 	e.nameAll(list)
 	if slices.Contains(r.Needs, freeClients) {
-		return e.sparingClients(list)
+		return e.awaitingLeader(list)
 	}
 	return list
 }

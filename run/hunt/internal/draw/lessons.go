@@ -37,6 +37,8 @@ type Leadership struct {
 	Failover time.Duration `json:"failover,omitempty"`
 	// AfterCut is how long they stop if that node is cut off or frozen; 0: unknown.
 	AfterCut time.Duration `json:"after_cut,omitempty"`
+	// QuickestCut is the shortest of those times. A split vote can make a single one much longer.
+	QuickestCut time.Duration `json:"quickest_cut,omitempty"`
 	// Missed is the first kind of fault after which no node took over in a new cluster, and Waited
 	// the longest of those waits. Late is the failover after that fault in a settled cluster.
 	Missed string        `json:"missed,omitempty"`

@@ -8,7 +8,7 @@ type need struct {
 	met   func(*writer) bool
 }
 
-// freeClients is a need that the hunt meets itself, with sparingClients.
+// freeClients is a need that the hunt meets itself, with awaitingLeader.
 const freeClients = "free-clients"
 
 // needs has the needs by the names that recipes use.
@@ -23,6 +23,8 @@ var needs = map[string]need{
 		func(w *writer) bool { return len(w.base.Nodes()) >= 4 }},
 	freeClients: {"clients that do not all wait for a failed leader",
 		func(*writer) bool { return true }},
+	"known-leader": {"a system that says who leads",
+		func(w *writer) bool { return w.Leads }},
 	"maintenance": {"a system that offers maintenance",
 		func(w *writer) bool { return w.can("maintain") }},
 	"retries": {"clients that send a request again within a few seconds", func(w *writer) bool {

@@ -102,8 +102,12 @@ func inGo() []*Recipe {
 				"It shows bugs of the recovery from disk."},
 
 		{Name: "each-partner", Scope: Theme, Weight: 6, Needs: elections, write: (*episode).eachPartner,
+			factor: rarerIfNodesAreEqual,
 			About: "The leader is cut off together with each node in turn. " +
-				"It shows learners and witnesses that count toward a majority."},
+				"It shows answers that count twice, and learners or witnesses that count toward a majority."},
+		{Name: "steady-leader", Scope: Theme, Weight: 2, Needs: elections, write: (*episode).steadyLeader,
+			About: "A follower falls far behind, and dies again and again while the same leader brings it back. " +
+				"It shows a leader that waits forever for the answer to a lost request or snapshot."},
 		{Name: "large-values", Scope: Theme, Weight: 2, write: (*episode).largeValues,
 			About: "A node misses megabytes, and it or the leader fails while it catches up. " +
 				"It shows limits of frames and batches, and snapshots that get lost."},

@@ -1,0 +1,25 @@
+# A voter restarts before it hears from the leader that it has elected, and a node that missed the
+# election asks it in the same term. It shows votes that are not saved, and so are given twice.
+weight: 2
+needs: [elections, known-leader]
+set: {workload: {name: register, mix: {read: 1, write: 4}, write-once: 30%}}
+times: 3
+steps:
+  - delay: {by: $lag(0.25), links: all->all} # the winner's first entry must not reach the voter
+    name: slow
+    meanwhile:
+      - kill: leader # it keeps the old term and the longest log
+        name: rival
+        meanwhile:
+          - {until: leader changed, within: $patience}
+          - kill: one-follower
+            name: voter
+            meanwhile:
+              - {end: slow}
+              - partition: [[nodes of voter, nodes of rival], rest]
+                meanwhile:
+                  - {end: rival}
+                  - {wait: $beats(0.75)} # so the rival's time-out comes first
+                  - {end: voter}
+                  - {until: written, within: $patience}
+                  - {wait: $beats(0.5)}

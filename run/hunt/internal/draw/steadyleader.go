@@ -1,0 +1,30 @@
+package draw
+
+import "time"
+
+// steadyLeader lets a follower fall far behind, and loses what the leader sends to bring it back.
+//
+// A leader keeps state for each follower: a window of requests, a probe, a snapshot in transit. Any
+// election resets that state, and a follower that was cut off or frozen may cause one. A cut also
+// loses little, because TCP sends the data again. So the follower is only ever killed.
+func (e *episode) steadyLeader() steps {
+	if !e.can("kill") {
+		return nil
+	}
+	e.registers()
+	e.writeOnce(10)
+	e.victims = e.follower()
+	all := join(during(e.fault(isolating("kill"), same), e.fallingBehind()), e.recovery(1))
+	if !e.can("delay") {
+		return join(all, e.rely())
+	}
+	// In a slow link, some message is always on its way. Each life of the follower is longer than
+	// the one before, so each step of the exchange gets lost in turn.
+	lag := e.lag(unnoticed)
+	slow := e.fault(form("delay: {by: "+lag.String()+", links: rest->$nodes}"), same)
+	lives := during(e.fault(isolating("kill"), same), e.fallingBehind())
+	for _, halves := range []time.Duration{1, 2, 3, 4, 5, 6, 8, 10, 13, 16} {
+		lives = join(lives, wait(halves*lag/2), lasting(e.fault(isolating("kill"), same), crashTime))
+	}
+	return join(all, during(slow, lives), e.recovery(1), e.rely())
+}
