@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"schism/cluster"
@@ -25,6 +26,14 @@ func (r *run) ready(ctx context.Context) error {
 	state, err := r.health.AwaitReady(ctx)
 	if refused := r.watch.Refused(); err != nil && refused != nil {
 		return fmt.Errorf("%w; it must print who leads, or nothing: try it on a node", refused)
+	}
+	if leaders := r.watch.Claimants(); err != nil && len(leaders) > 1 && ctx.Err() == context.DeadlineExceeded {
+		split := strings.Join(leaders, " and ") + " each claim to lead"
+		if r.o.Hunt.Formed != nil && r.o.Hunt.Formed() {
+			r.log.Printf("! %s; the clients begin anyway, and may prove a split brain", split)
+			return nil
+		}
+		err = fmt.Errorf("%s, which is a split brain unless their addresses or cluster.leader are wrong: %w", split, err)
 	}
 	if err != nil {
 		return fmt.Errorf("the cluster did not become ready: %w; the nodes' logs are in %s/nodes", err, r.dir)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"schism/checker"
 	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/observer"
@@ -62,6 +63,26 @@ func TestRun_NodeNeverReady(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "n2: not ready yet: port client accepts no connection") ||
 			strings.Contains(err.Error(), "n1") {
 			t.Errorf("got %v", err)
+		}
+	})
+}
+
+// Two leaders at the start may be a mistake in the scenario, unless it has worked before.
+func TestRun_TwoLeadersAtTheStart(t *testing.T) {
+	split := func(t *testing.T) *scenario.Scenario {
+		return cutLeader(t, "cluster.options.defects=[never-joins, leads-alone, stale-reads]", "nemesis=[]")
+	}
+	virtually(t, "first cluster", func(t *testing.T) {
+		_, err := Run(t.Context(), split(t), inMemory(t))
+		if err == nil || !strings.Contains(err.Error(), "n1 and n5 each claim to lead") {
+			t.Errorf("the error is %v", err)
+		}
+	})
+	virtually(t, "later cluster of a hunt", func(t *testing.T) {
+		o := inMemory(t)
+		o.Hunt.Formed = func() bool { return true }
+		if outcome, _ := mustRun(t.Context(), t, split(t), o); !found(outcome.Result, checker.StaleRead) {
+			t.Errorf("the run is %v: %q", outcome.Result.Verdict, outcome.Result.Why)
 		}
 	})
 }

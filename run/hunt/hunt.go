@@ -54,6 +54,9 @@ type hunt struct {
 	began time.Time
 	spent time.Duration // before this start
 
+	interrupted  func() bool // reports whether the caller has ended the hunt
+	saysOvertime sync.Once
+
 	jobs     *jobs
 	examiner examiner
 	ahead    atomic.Int64 // how much longer the hunt has searched than examined, as a time.Duration
@@ -81,6 +84,7 @@ type setup struct {
 	*reuse              // the cluster that runs of the search share; nil: the run repeats a finding
 	ends   shortcuts    // of a repetition
 	waits  atomic.Int32 // above 0 while the run only waits for its system
+	since  atomic.Int64 // when the last such wait began, in Unix nanoseconds
 }
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
@@ -120,9 +124,11 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	o.Hunt.Sparing = true
+	o.Hunt.Formed = func() bool { return h.started(0, false) > 0 }
 	job := repeating
 	o.Finishing = func() func() {
 		rested := h.jobs.rest(job)
+		on.since.Store(time.Now().UnixNano())
 		on.waits.Add(1)
 		return func() {
 			on.waits.Add(-1)
@@ -170,6 +176,8 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 	if err := h.load(ctx, state); err != nil {
 		return err
 	}
+	caller := ctx
+	h.interrupted = func() bool { return caller.Err() != nil }
 	ctx, stop := context.WithTimeout(ctx, state.For-state.Spent)
 	defer stop()
 	defer h.update(h.sayUnused)
@@ -192,8 +200,9 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 			return nil
 		})
 	}
-	h.dispatch(ctx, workers)
-	stop()
+	if h.dispatch(ctx, workers); !ended(ctx) {
+		stop()
+	}
 	return workers.Wait()
 }
 

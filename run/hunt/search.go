@@ -78,7 +78,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		h.charge(one, nil, h.historyOf(n), time.Since(began))
 		return nil, h.countStuckAgain(n, s, again)
 	}
-	if ended(ctx) && !troubled(r) {
+	if ended(ctx) && (!troubled(r) || r.Verdict != checker.Invalid && seemsStuck(r) && h.knowsStuck()) {
 		h.update(func() { h.state.Cut = n })
 		return nil, nil
 	}

@@ -25,14 +25,17 @@ const stuckAgain = "stuck as in a finding"
 func (h *hunt) playUnlessStuckAgain(ctx context.Context, n int, one draw.Run, cluster *reuse) (
 	r *checker.Result, again *Finding, err error,
 ) {
-	ctx, end := context.WithCancel(ctx)
+	search, unwatch := context.WithCancel(ctx)
+	run, end := context.WithCancel(context.WithoutCancel(ctx))
 	on, watched := &setup{reuse: cluster}, make(chan *Finding)
 	go func() {
-		f := h.awaitStuckAgain(ctx, n, one, on)
+		f := h.awaitStuckAgain(search, n, one, on)
+		h.overtime(search, run, n, one.Scenario, on)
 		end()
 		watched <- f
 	}()
-	r, err = h.once(ctx, one.Scenario, h.runDir(n), on)
+	r, err = h.once(run, one.Scenario, h.runDir(n), on)
+	unwatch()
 	end()
 	again = <-watched
 	other := func(a checker.Anomaly) bool { return a.Name != checker.Unavailable }
@@ -59,18 +62,14 @@ func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *set
 	var calm time.Time         // when the last fault ended
 	var sizes map[string]int64 // of the logs, some time after that
 	last := time.Duration(-1)  // the same as calm, in the history
-	lasts := func(f history.FaultLife) bool { return f.Active >= 0 && f.End < 0 }
 	for wait.For(ctx, poll) {
-		usual, known := time.Duration(0), false
-		h.locked(func() {
-			usual = h.state.Learned.usualRecovery(one.Scenario)
-			known = slices.ContainsFunc(h.state.Findings, (*Finding).stuck)
-		})
-		if !known || on.waits.Load() == 0 {
+		var usual time.Duration
+		h.locked(func() { usual = h.state.Learned.usualRecovery(one.Scenario) })
+		if !h.knowsStuck() || on.waits.Load() == 0 {
 			continue
 		}
 		past := h.historyOf(n)
-		if slices.ContainsFunc(past.Struck(), lasts) {
+		if slices.ContainsFunc(past.Struck(), stillActive) {
 			continue
 		}
 		if end := lastFault(past); end != last {

@@ -22,6 +22,7 @@ const (
 	deposedSkips  = "deposed-skips"  // it skips the entries that it has missed
 	deposedDead   = "deposed-dead"   // it holds nothing more and never votes, but forwards requests
 	neverJoins    = "never-joins"    // the last node follows no leader from the start
+	leadsAlone    = "leads-alone"    // with never-joins: it claims to lead
 	forwardsAgain = "forwards-again" // a follower that missed the answer sends a write again
 	loadDelays    = "load-delays"    // each request of a client puts an election off
 	wedged        = "wedged"         // all leaders but the first refuse writes
@@ -48,7 +49,7 @@ const (
 )
 
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
-	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone,
+	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies}
 
@@ -163,6 +164,9 @@ func (c *Cluster) step() {
 	case c.leader == "" && time.Since(c.vacant) >= election:
 		c.leader = next
 		c.term++
+		if c.has(leadsAlone) {
+			c.nodes[c.lastNode()].leader = c.lastNode()
+		}
 		if c.has(revertsChanges) {
 			c.members = c.founders()
 		}

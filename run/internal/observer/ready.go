@@ -23,6 +23,18 @@ func (o *Observer) Refused() error {
 	return fmt.Errorf("the command leader fails on every node: %w", o.seen[o.holding()[0]].err)
 }
 
+// Claimants returns the nodes that claim to lead now. It returns none if the system has several
+// groups with data, which may each have a leader.
+func (o *Observer) Claimants() []string {
+	if len(o.Layout.DataAt) > 1 {
+		return nil
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	seen := o.fresh()
+	return slices.DeleteFunc(o.holding(), func(node string) bool { return seen[node].status.Role.Role != leads })
+}
+
 // ErrGone is why a run does not wait for a node. It waits only while no fault can start nodes.
 var ErrGone = errors.New("it has exited, and nothing starts it again")
 

@@ -1,0 +1,55 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"schism/history"
+	"schism/internal/wait"
+	"schism/scenario"
+)
+
+// A run needs minutes to prove that its system is stuck. If the end of the hunt cut that short, a
+// short hunt would report no finding although all its clusters are dead.
+
+// longestOvertime is how long such a run may go on after the hunt's time is up.
+const longestOvertime = stuckProof + time.Minute
+
+// overtime returns when the nth run must end, now that the search has ended. That is at once,
+// unless the time is up and the run may prove the first stuck system of the hunt.
+func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario, on *setup) {
+	if !errors.Is(context.Cause(search), context.DeadlineExceeded) || on.waits.Load() == 0 || h.knowsStuck() {
+		return
+	}
+	const lastReads = 10 * time.Second // a healthy run may wait that long at its end
+	usual := lastReads
+	h.locked(func() { usual = max(usual, h.state.Learned.usualRecovery(s)) })
+	past := h.historyOf(n)
+	faults, waited := len(past.Struck()), max(past.End-lastFault(past), time.Since(time.Unix(0, on.since.Load())))
+	if faults == 0 || slices.ContainsFunc(past.Struck(), stillActive) || waited < usual {
+		return
+	}
+	run, cancel := context.WithTimeout(run, longestOvertime)
+	defer cancel()
+	for began := time.Now(); wait.For(run, time.Second) && !h.interrupted() && !h.knowsStuck(); {
+		if on.waits.Load() == 0 && len(h.historyOf(n).Struck()) > faults { // the system is back
+			return
+		}
+		if time.Since(began) >= lastReads {
+			h.saysOvertime.Do(func() {
+				h.o.Say("the time is up, but the system of run %d seems stuck; the hunt waits up to %v for the proof, "+
+					"unless you interrupt it", n, longestOvertime)
+			})
+		}
+	}
+}
+
+// knowsStuck reports whether the hunt has found a stuck system.
+func (h *hunt) knowsStuck() (knows bool) {
+	h.locked(func() { knows = slices.ContainsFunc(h.state.Findings, (*Finding).stuck) })
+	return knows
+}
+
+func stillActive(f history.FaultLife) bool { return f.Active >= 0 && f.End < 0 }

@@ -1,0 +1,60 @@
+package hunt
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"schism/run/hunt/internal/draw"
+	"schism/run/internal/memory"
+	"schism/scenario"
+)
+
+// The end of a hunt's time cuts all runs short, except for one whose system seems stuck.
+func TestOvertime(t *testing.T) {
+	const text = `
+name: store
+seed: 1
+cluster: {runtime: process, system: memory, nodes: 3}
+workload: {name: register, clients: 3, rate: 10/s, duration: 1h, stop: after-faults}
+checks: [recovery]
+`
+	const faults = `nemesis=[{at: 1s, sequence: [{partition: [n1, rest], for: 1s}, {until: recovered, within: 1m},
+		{kill: n3, for: 30m}]}]`
+	const limit = 20 * time.Second
+	for name, c := range map[string]struct {
+		defect          string
+		interrupt, most time.Duration
+		found           bool
+	}{
+		"stuck":       {"wedged", time.Hour, limit + longestOvertime, true},
+		"healthy":     {"", time.Hour, limit + 5*time.Second, false},
+		"slow":        {"deposed-loads", time.Hour, time.Minute, false},
+		"interrupted": {"wedged", limit + 5*time.Second, limit + 25*time.Second, false},
+	} {
+		in := surveyed(t, text)
+		synctest.Test(t, func(t *testing.T) {
+			s, err := scenario.Parse("", []byte(text), faults, "cluster.options.defects=["+c.defect+"]")
+			if err != nil {
+				t.Fatal(err)
+			}
+			began := time.Now()
+			h := &hunt{Space: in, o: options(t, 1), interrupted: func() bool { return time.Since(began) > c.interrupt }}
+			h.o.Run.Binary, h.play = "unused", h.playWhole
+			if err := h.load(t.Context(), new(State)); err != nil {
+				t.Fatal(err)
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), limit)
+			defer cancel()
+			on := &reuse{dir: h.path("cluster"), instead: memory.Start}
+			_, err = h.search(ctx, 1, draw.Run{Scenario: s, Recipe: &draw.Recipe{Name: "test"}}, on)
+			if took := time.Since(began); err != nil || h.knowsStuck() != c.found || took > c.most {
+				t.Errorf("%s: after %v, the findings are %v; error: %v", name, took, described(h.state), err)
+			}
+			if err := on.end(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+}
