@@ -3,9 +3,9 @@
 weight: 2
 needs: [elections, known-leader]
 set: {workload: {name: register, mix: {read: 1, write: 4}, write-once: 30%}}
-times: 3
+times: 5 # a split vote or a quick winner spoils most rounds
 steps:
-  - delay: {by: $lag(0.25), links: all->all} # the winner's first entry must not reach the voter
+  - delay: {by: $lag(0.2), links: all->all} # the winner's first entry must not reach the voter
     name: slow
     meanwhile:
       - kill: leader # it keeps the old term and the longest log
