@@ -1,5 +1,5 @@
 # All messages are late during an election, so candidates compete, and voters restart meanwhile. It
-# shows votes that are not saved, and so are given twice.
+# shows a voter that gives its vote to more than one of them.
 weight: 4
 needs: [three-nodes]
 steps:
