@@ -332,7 +332,7 @@ func (p *Picker) take(s Selector, among []string) ([]string, error) {
 	case n < len(free):
 		p.random.Shuffle(len(free), func(i, j int) { free[i], free[j] = free[j], free[i] })
 		if s == OneFollower && p.up != nil {
-			free = slices.Concat(p.up(slices.Clone(free)), free)
+			free = slices.Concat(p.up(free), free)
 		}
 	}
 	chosen := free[:n]

@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
 	"sync"
@@ -61,6 +62,7 @@ type hunt struct {
 	examiner examiner
 	ahead    atomic.Int64 // how much longer the hunt has searched than examined, as a time.Duration
 	skipped  atomic.Int64 // runs in a row to which no recipe applied
+	formed   sync.Map     // the shapes of the clusters that have become ready
 	playing  sync.Map     // when each run that goes on began, by its directory
 
 	choosing sync.Mutex // the recipes take their turns one run at a time; it is taken before mu
@@ -124,7 +126,11 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	o.Hunt.Sparing = true
-	o.Hunt.Formed = func() bool { return h.started(0, false) > 0 }
+	shape := fmt.Sprint(s.Nodes(), s.Layout().Spares, s.Choice) // a scenario may suit only some of these
+	o.Hunt.Formed = func() bool {
+		_, formed := h.formed.Load(shape)
+		return formed
+	}
 	job := repeating
 	o.Finishing = func() func() {
 		rested := h.jobs.rest(job)
@@ -138,6 +144,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	ready := h.jobs.prepare()
 	defer ready()
 	o.Started = func(took time.Duration) time.Duration {
+		h.formed.Store(shape, true)
 		if ready(); on.reuse == nil {
 			return took
 		}
@@ -200,7 +207,7 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 			return nil
 		})
 	}
-	if h.dispatch(ctx, workers); !ended(ctx) {
+	if h.dispatch(ctx, workers); !ended(ctx) { // else overtime must see the deadline
 		stop()
 	}
 	return workers.Wait()

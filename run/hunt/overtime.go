@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/checker"
 	"schism/history"
 	"schism/internal/wait"
 	"schism/scenario"
@@ -20,7 +21,8 @@ const longestOvertime = stuckProof + time.Minute
 // overtime returns when the nth run must end, now that the search has ended. That is at once,
 // unless the time is up and the run may prove the first stuck system of the hunt.
 func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario, on *setup) {
-	if !errors.Is(context.Cause(search), context.DeadlineExceeded) || on.waits.Load() == 0 || h.knowsStuck() {
+	if !errors.Is(context.Cause(search), context.DeadlineExceeded) || on.waits.Load() == 0 || h.knowsStuck() ||
+		slices.Contains(h.state.Ignore, checker.NoRecovery) {
 		return
 	}
 	const lastReads = 10 * time.Second // a healthy run may wait that long at its end

@@ -13,7 +13,7 @@ type Hunt struct {
 	Guess bool
 	// Recovered is called whenever `until: recovered` holds, with the time since the last fault.
 	Recovered func(took time.Duration)
-	// Formed reports whether an earlier cluster of the scenario has become ready. Two leaders at the
+	// Formed reports whether an earlier cluster like this one has become ready. Two leaders at the
 	// start are then no mistake in the scenario, so the run goes on. It may be nil.
 	Formed func() bool
 	// Played is called when the clients and faults are over. The end of the run may take minutes.
