@@ -88,7 +88,7 @@ func (h *hunt) drawRun(n int) (one draw.Run, measured chan struct{}, err error) 
 			futile = learned.seldomUsed()
 		}
 		maps.Copy(l.Turns, learned.Turns)
-		l.Startup, l.Slower = learned.Startup, learned.Slower
+		l.Startup, l.Slower, l.Seconds = learned.Startup, learned.Slower, h.state.secondsOfTurns()
 		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due(h.Shard)
 		l.Ease, l.Pace, l.Without = learned.Ease, draw.Pace(learned.Pace), append(h.avoided(random), futile...)
 		l.Running, measured = maps.Clone(h.openings), h.measured

@@ -85,6 +85,15 @@ func (s *State) account(recipe string) *Account {
 	return s.Recipes[recipe]
 }
 
+// secondsOfTurns returns the average for each recipe.
+func (s *State) secondsOfTurns() map[string]float64 {
+	seconds := make(map[string]float64)
+	for name, a := range s.Recipes {
+		seconds[name] = a.Seconds / float64(max(a.Runs, 1))
+	}
+	return seconds
+}
+
 // countFindings counts anew, because findings merge, and shrink to the episode of another recipe.
 func (s *State) countFindings() {
 	for _, a := range s.Recipes {

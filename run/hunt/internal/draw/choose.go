@@ -150,10 +150,29 @@ func (turns Turns) least(recipes []*Recipe) float64 {
 }
 
 func (w *writer) weight(r *Recipe) float64 {
-	if r.factor == nil {
-		return float64(r.Weight)
+	weight := float64(r.Weight) / w.cost(r)
+	if r.factor != nil {
+		weight *= r.factor(w)
 	}
-	return float64(r.Weight) * r.factor(w)
+	return weight
+}
+
+// cost returns how many usual turns of its scope a turn of a recipe takes. That depends on the
+// system: where nodes start slowly, a recipe with many restarts would take most of the time. It has
+// a limit, because one run on a stuck system takes minutes.
+func (w *writer) cost(r *Recipe) float64 {
+	const most = 4
+	var all []float64
+	for _, other := range w.recipes {
+		if seconds := w.lessons.Seconds[other.Name]; other.Scope == r.Scope && seconds > 0 {
+			all = append(all, seconds)
+		}
+	}
+	if len(all) == 0 {
+		return 1
+	}
+	slices.Sort(all)
+	return min(max(w.lessons.Seconds[r.Name]/all[len(all)/2], 1), most)
 }
 
 // firstTurn returns when a recipe is first due: before any has its second turn, so that a short

@@ -51,6 +51,21 @@ func TestChoose_Weights(t *testing.T) {
 	}
 }
 
+func TestChoose_SlowRecipesGetFewerTurns(t *testing.T) {
+	for seconds, want := range map[float64]int{1: 20, 5: 20, 10: 10, 500: 5} {
+		w, others := newWriter(t, surveyed(t, store), 1), 0
+		w.lessons.Seconds = map[string]float64{"sleeper": seconds, "nested": 5, "rival": 5, "kills": 90, mixed: 90}
+		for _, r := range w.recipes {
+			if r.Scope == Episode && r.Name != "sleeper" {
+				others += r.Weight
+			}
+		}
+		if got := rotate(t, w, others+want, func(*Recipe) bool { return true })["sleeper"]; got != want {
+			t.Errorf("at %v seconds it has %d turns, want %d", seconds, got, want)
+		}
+	}
+}
+
 // A recipe does not make up for the turns in which it did not apply.
 func TestChoose_NoBurst(t *testing.T) {
 	w := newWriter(t, surveyed(t, store), 1)

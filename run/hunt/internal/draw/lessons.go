@@ -19,8 +19,9 @@ type Lessons struct {
 	Without []string // kinds of faults to leave out, unless no others are left
 	Moments []Moment // at which to strike, the most urgent first
 	Leader  Leadership
-	Running map[string]int // how many runs of each opening go on
-	Turns   Turns          // must not be nil
+	Running map[string]int     // how many runs of each opening go on
+	Seconds map[string]float64 // how long a turn of each recipe has taken on average
+	Turns   Turns              // must not be nil
 }
 
 // Disks, in Lessons.Without, stands for all steps that need disks that can fail.
