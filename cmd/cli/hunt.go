@@ -56,7 +56,8 @@ Meanwhile, the hunt keeps searching for other causes.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return f.run(cmd, args) },
 	}
 	flags := cmd.Flags()
-	flags.DurationVar(&f.state.For, "for", 30*time.Minute, "how long to search; with --resume, how much longer")
+	flags.DurationVar(&f.state.For, "for", 30*time.Minute,
+		"how long to search, or with --resume how much longer; a stuck system can add four minutes")
 	flags.StringVar(&f.state.Runtime, "runtime", "",
 		"where the nodes run: auto, docker, process or kubernetes (default: from the scenario)")
 	flags.StringVar(&f.state.Context, "context", "",
