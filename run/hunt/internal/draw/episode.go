@@ -65,7 +65,7 @@ func isolating(name string) form {
 
 // fault returns a step with a fault of some nodes, and of a random strength.
 func (e *episode) fault(f form, nodes nemesis.Selector) step {
-	text, chooses := decide(string(f), e.random), false
+	text, chooses := decks{}.decide(string(f), e.random), false
 	switch {
 	case cmp.Or(nodes, e.victims) == nemesis.All && rest().MatchString(text):
 		nodes = nemesis.One

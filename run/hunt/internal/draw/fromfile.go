@@ -12,15 +12,15 @@ import (
 // fromFile writes the steps of a recipe's file. The system recovers after each round of a theme.
 func (e *episode) fromFile(r *Recipe) (all steps) {
 	if r.Scope == Episode {
-		return e.round(r)
+		return e.round(r, decks{})
 	}
 	e.allowAll()
-	f := e.read(r)
+	f, left := e.read(r, decks{}), decks{}
 	e.set(f.Set)
 	for range f.Times {
 		var round steps
 		for i := 0; i < mostDraws && round == nil; i++ {
-			round = e.round(r)
+			round = e.round(r, left)
 		}
 		if round == nil {
 			return nil
@@ -31,8 +31,8 @@ func (e *episode) fromFile(r *Recipe) (all steps) {
 }
 
 // read reads a file with new choices. Survey has reported its mistakes.
-func (e *episode) read(r *Recipe) *recipeFile {
-	text, nodes := decide(r.Text, e.random), e.victims
+func (e *episode) read(r *Recipe, left decks) *recipeFile {
+	text, nodes := left.decide(r.Text, e.random), e.victims
 	if nodes == nemesis.All && rest().MatchString(text) {
 		nodes = nemesis.One
 	}
@@ -42,8 +42,8 @@ func (e *episode) read(r *Recipe) *recipeFile {
 }
 
 // round returns the steps of a file, or none if its choices need a fault that the run lacks.
-func (e *episode) round(r *Recipe) steps {
-	list := e.read(r).Steps
+func (e *episode) round(r *Recipe, left decks) steps {
+	list := e.read(r, left).Steps
 	for _, p := range schedule(list).Faults(0) {
 		if kind := p.What.Fault.Kind(); !e.can(kind) {
 			return e.lacks("it needs the fault %s", kind)

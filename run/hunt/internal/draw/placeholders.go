@@ -15,40 +15,6 @@ import (
 // The forms of faults and the files of recipes have choices and placeholders. Both are replaced in
 // the text, within one line, so the line of a mistake stays that of the file.
 
-// decide replaces each choice $(a|b) by one of its alternatives, which may have choices too.
-func decide(text string, random *rand.Rand) string {
-	for before := len(text); ; {
-		open := strings.LastIndex(text[:before], "$(")
-		if open < 0 {
-			return text
-		}
-		before = open
-		if inside, ok := parenthesized(text[open+1:]); ok && strings.Contains(inside, "|") {
-			chosen := strings.TrimSpace(pick(random, strings.Split(inside, "|")...))
-			text = text[:open] + chosen + text[open+len("$()")+len(inside):]
-		}
-	}
-}
-
-// parenthesized returns what stands in the parentheses that begin a text, if they close on its
-// line.
-func parenthesized(text string) (inside string, ok bool) {
-	const longest = 1000 // else a file full of "$(" would take minutes
-	depth := 0
-	for i := 0; i < min(len(text), longest) && text[i] != '\n'; i++ {
-		switch text[i] {
-		case '(':
-			depth++
-		case ')':
-			depth--
-		}
-		if depth == 0 {
-			return text[1:i], true
-		}
-	}
-	return "", false
-}
-
 // A placeholder stands for a value that depends on the system or the run.
 type placeholder struct {
 	example  string // for checks without a system
@@ -125,6 +91,6 @@ func (e *episode) fill(text string, nodes nemesis.Selector) string {
 
 // sample decides the choices of a text, and replaces its placeholders by examples.
 func sample(text string, random *rand.Rand) string {
-	return replace(decide(text, random), nemesis.One, func() form { return isolating("kill") },
+	return replace(decks{}.decide(text, random), nemesis.One, func() form { return isolating("kill") },
 		func(p placeholder, _ float64) any { return p.example })
 }

@@ -154,7 +154,7 @@ func TestDecide(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	var got []string
 	for range 50 {
-		got = append(got, decide("$(random(2)|$beats($(1 | 2))) $(date) $(a|\nb)", random))
+		got = append(got, decks{}.decide("$(random(2)|$beats($(1 | 2))) $(date) $(a|\nb)", random))
 	}
 	const rest = " $(date) $(a|\nb)"
 	want := []string{"$beats(1)" + rest, "$beats(2)" + rest, "random(2)" + rest}

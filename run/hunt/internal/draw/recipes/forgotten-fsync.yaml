@@ -1,7 +1,7 @@
 # An fsync fails while records span several pages, and later the power fails. Linux never writes
 # those pages, so it shows nodes that ignore the error, or that only try the fsync again.
 set: {workload: {rate: 80/s, largest-value: 61440}}
-times: 2
+times: 3
 steps:
   # A node that exits at the error is right. It must not start again before the power loss, because
   # it would then read the lost pages from the cache, and could not know.

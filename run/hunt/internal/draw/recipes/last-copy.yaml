@@ -13,7 +13,7 @@ steps:
       - load: 3/s # which the next writes do not cover
         meanwhile:
           - {until: leader changed, within: $patience}
-          - {load: $(3|3|1000)/s, for: $beats(1)}
+          - {$(wait|wait|load: 1000/s, for): $beats(1)} # many writes bring a snapshot
           - partition: [[nodes of old, leader], rest]
             name: third
             meanwhile:

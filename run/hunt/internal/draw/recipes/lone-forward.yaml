@@ -3,7 +3,7 @@
 weight: 2
 needs: [elections]
 set: {workload: {name: register, mix: {read: 1, write: 1}}}
-times: 3
+times: 4
 steps:
   # These reads choose the nodes. Without a load, traffic may not show which one leads.
   - ask: {f: read, key: alone, at: leader, name: head}

@@ -9,7 +9,7 @@ steps:
   - late-data: {links: $(leader->minority|leader->minority|minority->leader), connections: $(1|100)}
     name: late
     meanwhile:
-      - wait: $($beats(0.75)|$beats(4)|$beats(4)|12s) # many libraries give up on a request after 10 s
+      - wait: $($beats(0.75)|$beats(4)|12s) # many libraries give up on a request after 10 s
       - partition: [nodes of late, rest] # so the newest entries depend on these followers
         name: apart
         meanwhile:

@@ -9,7 +9,7 @@ steps:
     at-once: true
     meanwhile:
       - wait: $beats(0.1) # the followers store the last entries
-      - disk-error: {at: $($follower|followers), call: $(write|fsync), hit: $(1|1|2|3)}
+      - disk-error: {at: $($follower|followers), call: $(write|fsync), hit: $(1|2|3)}
         name: voter
         meanwhile: [{wait: $beats(1.5)}]
       - wait: $beats($(0.33|1.5))
