@@ -137,14 +137,15 @@ func (r *round) ask(ctx context.Context, step Step, number int) error {
 		r.unmet = fmt.Errorf("%s: %w", step, err)
 		return r.n.newLife(step).missed(err)
 	}
+	asker := r.askerOf(number, q.Node)
 	if step.Ask.Background || step.Ask.Repeat {
 		r.background.Go(func() error {
-			_, err := r.answer(ctx, step, q)
+			_, err := r.answer(ctx, asker, step, q)
 			return err
 		})
 		return nil
 	}
-	unmet, err := r.answer(ctx, step, q)
+	unmet, err := r.answer(ctx, asker, step, q)
 	if unmet != nil {
 		r.unmet = fmt.Errorf("%s: %w", step, unmet)
 	}
@@ -175,9 +176,9 @@ func (r *round) question(ctx context.Context, a *Ask, number int) (Question, err
 
 // answer sends the operation, repeatedly if the step says so, and compares the answer with the
 // expected one: unmet says how they differ. err means that schism itself failed.
-func (r *round) answer(ctx context.Context, step Step, q Question) (unmet, err error) {
+func (r *round) answer(ctx context.Context, asker Asker, step Step, q Question) (unmet, err error) {
 	want := step.Ask.Expect
-	err = r.n.Env.Asker.Ask(q, func(reply Reply) bool {
+	err = asker.Ask(q, func(reply Reply) bool {
 		r.n.Env.operations.answer(q)
 		unmet = differs(want, reply)
 		if unmet == nil {

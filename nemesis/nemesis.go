@@ -128,6 +128,7 @@ type life struct {
 	working   sync.WaitGroup
 	// meanwhile carries out the steps during which the fault lasts; nil: there are none.
 	meanwhile func(context.Context) error
+	aimed     func() // runs when the nodes are chosen, before the fault strikes; may be nil
 }
 
 func (l *life) run(ctx context.Context) error {
@@ -136,6 +137,9 @@ func (l *life) run(ctx context.Context) error {
 	}
 	if err := l.aim(ctx); err != nil {
 		return l.missed(err)
+	}
+	if l.aimed != nil {
+		l.aimed()
 	}
 	if err := l.record(history.Invoke, history.FaultStart, nil, "", nil); err != nil {
 		return err

@@ -30,6 +30,8 @@ type round struct {
 	around     map[string]*life // the faults with steps inside, by their names
 	mark       int              // end of the board when the round began
 	background errgroup.Group   // operations that run in the background
+
+	ahead map[int]connection // for the asks that have yet to be sent, by their numbers
 }
 
 // play carries out the round, and waits for its background operations.
@@ -124,6 +126,10 @@ func (r *round) fault(ctx context.Context, step Step, number int, moment *watch)
 			defer func() { r.takeMoment().end(ctx) }()
 			return known, r.awaitMoment(ctx, step, l.random)
 		}
+	}
+	if step.AtOnce && !moment.came() { // a moment cannot wait
+		l.aimed = func() { r.connectAhead(ctx, step.Meanwhile, number+1) }
+		defer r.hangUp()
 	}
 	played := len(step.Meanwhile) == 0
 	if !played {

@@ -16,6 +16,7 @@ import (
 // asker lets the nemesis send operations, as a client does.
 type asker struct {
 	pool *clientPool
+	dial workload.Dial
 	// sessions are opened before the first fault, as if the clients had been there for long. So an
 	// operation can be sent even while a fault keeps the cluster from committing.
 	sessions chan uint64
@@ -34,7 +35,7 @@ func (p *clientPool) newAsker(ctx context.Context) (*asker, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.bounds.ready)
 	defer cancel()
-	a := &asker{pool: p, sessions: make(chan uint64, needed)}
+	a := &asker{pool: p, dial: p.dial, sessions: make(chan uint64, needed)}
 	for range needed {
 		session, err := workload.OpenSession(ctx, p.dial, p.serving())
 		if err != nil {
@@ -49,6 +50,22 @@ func (p *clientPool) retryMode(retry string) workload.Retry {
 	return cmp.Or(workload.Retry(retry), p.s.Workload.Retry)
 }
 
+var _ nemesis.Connector = (*asker)(nil)
+
+// Connect returns an asker whose first client is connected.
+func (a *asker) Connect(ctx context.Context, node string) (_ nemesis.Asker, hangUp func()) {
+	first, used, one := a.dial(node), false, *a
+	workload.Prepare(ctx, first)
+	one.dial = func(node string) workload.Client {
+		if used {
+			return a.dial(node)
+		}
+		used = true
+		return first
+	}
+	return &one, first.Close
+}
+
 // Ask sends the operation to the system and records it. After an answer that leaves the outcome
 // open, the next repetition has a new connection, as in the workload.
 func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
@@ -60,7 +77,7 @@ func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
 	}
 	connect := func() workload.Client {
 		nodes := a.pool.serving()
-		client := workload.Reconnect(session, mode, a.pool.dial, nodes, slices.Index(nodes, q.Node),
+		client := workload.Reconnect(session, mode, a.dial, nodes, slices.Index(nodes, q.Node),
 			workload.Limits{Operation: timeout, Attempt: min(w.Attempt, timeout)})
 		workload.Prepare(context.Background(), client)
 		return client

@@ -48,7 +48,11 @@ func TestAsk_Model(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := asker{pool: &clientPool{base: &base{s: s}, tally: newTally(rec, new(health.Service)), session: session}}
+		pool := &clientPool{base: &base{s: s}, tally: newTally(rec, new(health.Service)), session: session}
+		var a nemesis.Asker = &asker{pool: pool, dial: pool.dial}
+		if name == "register" { // the connection may be older than the question
+			a, _ = a.(nemesis.Connector).Connect(t.Context(), "n1")
+		}
 		q := nemesis.Question{F: history.Read, Key: "x", Node: "n1", Timeout: time.Second}
 		times := 0
 		if err := a.Ask(q, func(nemesis.Reply) bool { times++; return times < 3 }); err != nil {
