@@ -12,13 +12,9 @@ import (
 	"schism/internal/wait"
 )
 
-const (
-	// setupTime limits the wait for a node that accepts the set-up. Nodes that are ready may still
-	// refuse clients for a moment.
-	setupTime = time.Minute
-	// The pause between two rounds grows with the wait, because each attempt may start a program.
-	setupPause, longestSetupPause = 200 * time.Millisecond, time.Second
-)
+// setupTime limits the wait for a node that accepts the set-up. Nodes that are ready may still
+// refuse clients for a moment.
+const setupTime = time.Minute
 
 // ErrUnsupported is in the error of a node that lacks what a driver needs. SetUp gives up at once
 // if all nodes do.
@@ -35,7 +31,7 @@ func SetUp(
 	var count reasons.Count  // of all attempts: the last one may only meet nodes that do not lead
 	began := time.Now()
 	for first := true; ; first = false {
-		unsupported := 0
+		unsupported, round := 0, time.Now()
 		for _, n := range nodes {
 			again, err := setup(ctx, n)
 			if err == nil {
@@ -52,7 +48,7 @@ func SetUp(
 			}
 		}
 		pending.Seen(ctx, count.ByNode())
-		if !wait.For(ctx, min(max(setupPause, time.Since(began)/4), longestSetupPause)) {
+		if !wait.BackOff(ctx, began, round) {
 			return fmt.Errorf("no node accepted the set-up within %v: %s", setupTime, count.ByNode())
 		}
 	}

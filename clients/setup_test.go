@@ -51,13 +51,13 @@ func (l late) Deadline() (time.Time, bool) { return l.end, true }
 func TestSetUp_Late(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		ctx = late{ctx, time.Now().Add(setupPause)}
+		ctx = late{ctx, time.Now().Add(time.Millisecond)}
 		asked := 0
 		err := SetUp(ctx, []cluster.Node{{Name: "n1"}}, func(context.Context, cluster.Node) (bool, error) {
 			if asked++; asked == 1 {
 				return true, errors.New("busy")
 			}
-			time.AfterFunc(setupPause/2, cancel)
+			time.AfterFunc(time.Millisecond, cancel)
 			return true, errors.New("no time is left")
 		})
 		if err == nil || !strings.HasSuffix(err.Error(), "n1: 1× busy") {

@@ -17,6 +17,13 @@ func For(ctx context.Context, span time.Duration) bool {
 	}
 }
 
+// BackOff is For between two rounds of attempts, given when the first and the last one began. The
+// pause grows with the wait, and with the cost of a round: each attempt may start a client program.
+func BackOff(ctx context.Context, first, last time.Time) bool {
+	const least, usual, most = 100 * time.Millisecond, time.Second, 2 * time.Second
+	return For(ctx, max(least, min(time.Since(first)/4, usual), min(4*time.Since(last), most)))
+}
+
 // Beat returns the time until the next multiple of period. Loops that wait for it wake together, in
 // all runs of this process, and waking the process costs more than most of their work.
 func Beat(period time.Duration) time.Duration {

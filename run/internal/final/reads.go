@@ -108,7 +108,7 @@ func (l *keyReader) read(ctx context.Context, key string) (missing string, err e
 func (l *keyReader) readKey(ctx context.Context, key string) (missing string, err error) {
 	var refused reasons.Count
 	for again := false; ctx.Err() == nil; again = true {
-		empty := false
+		empty, round := false, time.Now()
 		bounded, cancel := context.WithTimeout(ctx, l.Limit)
 		nodes, err := l.through(bounded)
 		cancel()
@@ -159,7 +159,7 @@ func (l *keyReader) readKey(ctx context.Context, key string) (missing string, er
 			}
 			l.clients.close() // the next attempt has new connections
 			pending.Seen(ctx, fmt.Sprintf("key %s: %s", key, refused.ByNode()))
-			wait.For(ctx, finalPoll)
+			wait.BackOff(ctx, l.progress, round)
 		}
 	}
 	return "", nil
