@@ -82,8 +82,8 @@ type Anomaly struct {
 	Faults []string `json:"faults,omitempty"`
 	// Caveat names a limit of schism that could cause the anomaly in a correct system.
 	Caveat string `json:"caveat,omitempty"`
-	// LastWords has the errors with which the nodes of a CrashedNode exited. A node that a signal
-	// ended has none.
+	// LastWords has the errors with which the nodes of a CrashedNode exited. See
+	// history.Exit.Reason.
 	LastWords []string `json:"last_words,omitempty"`
 }
 

@@ -92,6 +92,9 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	if lines := rustPanic().Find(text[max(0, len(text)-afterDenial):]); lines != nil {
 		return strings.ReplaceAll(string(lines), "\n", " ")
 	}
+	if line := logline.Abort(string(text[max(0, len(text)-afterDenial):])); line != "" { // a stack trace may follow
+		return line
+	}
 	if all := causedBy().FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
 		return string(all[len(all)-1][1])
 	}

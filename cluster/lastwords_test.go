@@ -14,6 +14,11 @@ func TestLastWords(t *testing.T) {
 		"Caused by: a\nCaused by: an old epoch\n\tat main\nExiting JVM\n":             "an old epoch",
 		"Exception in thread \"main\" no join\n\tat main\nclosed\n\tat run\n":         "no join",
 		"SUMMARY: AddressSanitizer: SEGV\n==7==ABORTING\n":                            "SUMMARY: AddressSanitizer: SEGV",
+
+		"db: log.c:7: put: Assertion `n' failed.\n#0 abort\n":       "db: log.c:7: put: Assertion `n' failed.",
+		"F0102 03:04:05 log.cc:7] no term\n*** trace: ***\n":        "F0102 03:04:05 log.cc:7] no term",
+		"terminate called after 'x'\n  what():  no term\nAborted\n": "terminate called after 'x' what(): no term",
+
 		"EADDRINUSE\nshut down\n":                                          "EADDRINUSE",
 		"SIGABRT: abort\nPC=0x495081 m=0\nrax 0x0\n":                       "SIGABRT: abort",
 		"fatal error: out of memory\n" + strings.Repeat("stack\n", 10_000): "fatal error: out of memory",

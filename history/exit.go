@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/internal/lazy"
+	"schism/internal/logline"
 )
 
 // Exited is the F of a Nemesis event that records that a node exited, although nothing had ordered
@@ -64,6 +65,18 @@ func (x Exit) Crashed() bool {
 // node may give up when its disk fails, also with an abort or a bus error, but not like this.
 func (x Exit) Segfault() bool {
 	return syscall.Signal(x.Signal) == syscall.SIGSEGV || segfaultWords().MatchString(x.Words)
+}
+
+// Reason returns what sets this crash apart from others, or "". The last line before a signal is
+// there by chance, unless it announces the end.
+func (x Exit) Reason() string {
+	switch {
+	case x.Signal == 0 || abortWords().MatchString(x.Words) || logline.Abort(x.Words) != "":
+		return x.Words
+	case syscall.Signal(x.Signal) == syscall.SIGSEGV:
+		return "Segmentation fault"
+	}
+	return ""
 }
 
 // UnexpectedExits returns the exits that neither a failing disk nor a change of the members

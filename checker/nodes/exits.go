@@ -52,12 +52,11 @@ func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
 		}}}
 }
 
-// lastWords returns the errors with which nodes exited, each once. The last line before a signal is
-// there by chance.
+// lastWords returns the errors with which nodes exited, each once.
 func lastWords(crashed []history.Exit) (all []string) {
 	for _, x := range crashed {
-		if x.Signal == 0 && x.Words != "" && !slices.Contains(all, x.Words) {
-			all = append(all, x.Words)
+		if why := x.Reason(); why != "" && !slices.Contains(all, why) {
+			all = append(all, why)
 		}
 	}
 	return all

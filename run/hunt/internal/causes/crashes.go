@@ -5,18 +5,19 @@ import (
 
 	"schism/checker"
 	"schism/internal/lazy"
+	"schism/internal/logline"
 )
 
 // A node that crashes often says why. That sets causes apart better than the faults do.
 
 var (
 	// Other last lines may be chance.
-	complaint = lazy.Regexp(`(?i)panic|fatal|err|exception|assert|fail|corrupt|invalid|not\b`)
+	complaint = lazy.Regexp(`(?i)panic|fatal|err|exception|assert|fail|corrupt|invalid|not\b|segmentation`)
 	// Quoted text after a space is a value. In a line of JSON, it follows a colon.
 	values    = lazy.Regexp(` "[^"]*"| '[^']*'|[\w.-]*[\d/][\w./-]*`)
 	plainWord = lazy.Regexp(`[A-Za-z]{3,}`)
 	// Any bug can end like this. A wrong index also fails in other words at each place that uses it.
-	vague      = lazy.Regexp(`runtime error|NullPointer`)
+	vague      = lazy.Regexp(`runtime error|NullPointer|Segmentation fault`)
 	outOfRange = lazy.Regexp(`(?i)out( |of)(range|bounds)`)
 )
 
@@ -34,9 +35,11 @@ func crashReasons(lastWords []string) (reasons []string) {
 	const enough = 12
 	for _, line := range lastWords {
 		line, _, _ = strings.Cut(line, "; ")
-		if complaint().MatchString(line) {
-			words := plainWord().FindAllString(values().ReplaceAllString(line, " "), enough)
+		words := plainWord().FindAllString(values().ReplaceAllString(line, " "), -1)
+		if logline.Abort(line) != "" { // it may begin with the long signature of a function
 			reasons = append(reasons, strings.Join(words, " "))
+		} else if complaint().MatchString(line) {
+			reasons = append(reasons, strings.Join(words[:min(len(words), enough)], " "))
 		}
 	}
 	return reasons

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"schism/checker"
+	"schism/checker/nodes"
+	"schism/history"
 )
 
 // The last words of a node decide whether a finding explains its crash. Without them, the faults
@@ -32,6 +34,34 @@ func TestExplains_Crash(t *testing.T) {
 		f := &Finding{Anomalies: own, LastWords: crash(c.known), Shows: own, Needs: []string{"kill"}, Stage: 1}
 		if f.Explains(checker.CrashedNode, crash(c.now), []string{c.has}) != c.want {
 			t.Errorf("not as expected: %+v", c)
+		}
+	}
+}
+
+// Programs in C and C++ crash with a signal.
+func TestSameCrash_Signals(t *testing.T) {
+	const abort, segfault = 6, 11
+	exit := func(signal int, words string) []string {
+		h := &history.History{Exits: []history.Exit{{Node: "n1", Signal: signal, Words: words}}}
+		return LastWords(&checker.Result{Anomalies: nodes.Exits{}.Check(t.Context(), h).Anomalies})
+	}
+	assertion := func(of string) []string {
+		return exit(abort, "db: log.cc:7: virtual void raft::Log::put(const raft::Entry&, unsigned long, "+
+			"std::string): Assertion `"+of+"' failed.")
+	}
+	for _, c := range []struct {
+		a, b       []string
+		same, sure bool
+	}{
+		{assertion("term > 0"), assertion("term > 0"), true, true},
+		{assertion("term > 0"), assertion("index > 0"), false, true},
+		{exit(abort, "F0102 03:04:05 a.cc:7] gap at 1"), exit(abort, "F0102 03:09:01 a.cc:7] gap at 8"), true, true},
+		{exit(segfault, "compacting"), exit(0, "error reading record 102"), false, true},
+		{exit(segfault, "dial failed"), exit(segfault, "not the leader"), true, false},
+		{exit(abort, "dial failed"), assertion("term > 0"), false, false},
+	} {
+		if same, sure := SameCrash(c.a, c.b); same != c.same || sure != c.sure {
+			t.Errorf("%+v: same is %t, and sure is %t", c, same, sure)
 		}
 	}
 }
