@@ -52,7 +52,7 @@ const firstSearch = 10 * time.Minute
 // adds little if an earlier finding has its error.
 func (s *State) postponed(f *Finding) bool {
 	const slowRun = 10 * time.Second
-	if f.Known != "" || s.Spent >= min(firstSearch, 2*s.For/3) {
+	if f.Known != "" || s.Spent >= firstSearch || s.Spent >= 2*s.For/3 && !s.Learned.Turns.Waiting() {
 		return false
 	}
 	return f.Ready && f.Split && s.took(f) >= slowRun || s.stuckLike(f) != nil

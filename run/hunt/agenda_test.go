@@ -3,6 +3,8 @@ package hunt
 import (
 	"testing"
 	"time"
+
+	"schism/run/hunt/internal/draw"
 )
 
 func TestUrgency(t *testing.T) {
@@ -59,6 +61,16 @@ func TestNext_PolishingWaitsForFirstSearch(t *testing.T) {
 		s := State{For: c.of, Spent: c.spent, Findings: []*Finding{f}}
 		if got := s.next() == f; got != c.polished {
 			t.Errorf("%+v: polished is %t", c, got)
+		}
+	}
+}
+
+func TestNext_PolishingWaitsForRecipes(t *testing.T) {
+	f := &Finding{Anomalies: []string{"lost-write"}, Runs: []int{1}, Ready: true, Split: true, Took: 20 * time.Second}
+	s := State{For: 10 * time.Minute, Spent: 7 * time.Minute, Findings: []*Finding{f}}
+	for turn, polished := range map[draw.Turn]bool{{}: false, {Due: 1}: true, {Unfit: "no disks"}: true} {
+		if s.Learned.Turns = (draw.Turns{"halfway": turn, "plain-faults/kill": {}}); s.next() == f != polished {
+			t.Errorf("with the turn %+v, polished is %t", turn, !polished)
 		}
 	}
 }

@@ -84,9 +84,19 @@ func (d draft) turnOf(r *Recipe) (*scenario.Scenario, error) {
 
 // waits reports whether a recipe of a scope has yet to have its first turn.
 func (s *Space) waits(scope Scope, turns Turns) bool {
-	return slices.ContainsFunc(s.recipes, func(r *Recipe) bool {
-		return r.Scope == scope && turns[r.Name].Due < firstRound && turns[r.Name].Unfit == ""
-	})
+	return slices.ContainsFunc(s.recipes, func(r *Recipe) bool { return r.Scope == scope && turns[r.Name].waits() })
+}
+
+func (t Turn) waits() bool { return t.Due < firstRound && t.Unfit == "" }
+
+// Waiting reports whether any recipe in the rotation has yet to have its first turn.
+func (turns Turns) Waiting() bool {
+	for name, t := range turns {
+		if t.waits() && !strings.Contains(name, "/") {
+			return true
+		}
+	}
+	return false
 }
 
 // firstRound is the time in the rotation before which each recipe has its first turn.
@@ -210,6 +220,9 @@ func (d draft) wholeRun(r *Recipe) (*scenario.Scenario, error) {
 	written, err := w.follow(r, e)
 	if err != nil {
 		return nil, err
+	}
+	if r.Scope == Theme {
+		w.prolongSilences(written)
 	}
 	w.lessons.aimDiskErrors(written)
 	return w.accept(e.withRestarts(written))

@@ -133,6 +133,18 @@ func (d *draft) writesEverywhere() bool {
 // members returns the nodes that run from the start.
 func (d *draft) members() []string { return d.base.Layout().Founders(d.base.Nodes()).Nodes }
 
+// replicas returns the members that hold the same data and serve clients, without coordinators or
+// proxies. It returns none if clients reach no whole group.
+func (d *draft) replicas() []string {
+	layout, members := d.base.Layout(), d.members()
+	for _, group := range layout.Groups(members) {
+		if len(layout.Serving(group)) == len(group) {
+			return filter(members, func(node string) bool { return slices.Contains(group, node) })
+		}
+	}
+	return nil
+}
+
 func (d *draft) chance(percent int) bool { return d.random.IntN(100) < percent }
 
 func pick[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }

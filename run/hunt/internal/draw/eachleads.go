@@ -14,8 +14,8 @@ import (
 // others write. A second one goes down before the first is back. Of the nodes that are up then,
 // only one has all writes, and only that one may be elected. It is in the next minority to go down.
 func (e *episode) eachLeads() steps {
-	nodes, kinds := e.members(), e.possible("kill", "partition", "pause")
-	if len(kinds) == 0 || !e.readsEverywhere() {
+	nodes, kinds := e.replicas(), e.possible("kill", "partition", "pause")
+	if len(kinds) == 0 || len(nodes) < FewestNodes || !e.readsEverywhere() {
 		return nil
 	}
 	e.propose("workload.rate", perSecond(e.lessons.usualRate()))
@@ -41,7 +41,7 @@ func (e *episode) eachLeads() steps {
 // inTurnDown takes one minority after the other down, with a kind of fault. written waits for a
 // write in each turn, unless it is empty.
 func (e *episode) inTurnDown(kind string, written steps) steps {
-	nodes := e.members()
+	nodes := e.replicas()
 	size, ring := (len(nodes)-1)/2, slices.Concat(nodes, nodes)
 	minority := func(turn int) []string { return ring[turn*size%len(nodes):][:size] }
 	var down func(turn int, last step) steps

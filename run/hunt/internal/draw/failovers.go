@@ -56,20 +56,10 @@ func (e *episode) failovers() (all steps) {
 		rounds, within = 2, 3*within
 	}
 	for range rounds {
-		all = join(all, during(e.fault(isolating(kinds[i]), nemesis.Leader),
-			until(nemesis.UntilLeaderChanged, within), until(nemesis.UntilWritten, within)), e.recovery(2))
+		all = join(all, during(e.fault(isolating(kinds[i]), nemesis.Leader), until(nemesis.UntilLeaderChanged, within),
+			until(nemesis.UntilWritten, within), wait(e.beats(unnoticed))), e.recovery(2))
 	}
 	return all
-}
-
-// beatOfCuts returns the beat for faults that make a node silent. It is the usual one, unless the
-// system notices those much later.
-func (w *writer) beatOfCuts() time.Duration {
-	l := w.lessons.Leader
-	if slow := min(cmp.Or(l.QuickestCut, l.AfterCut)/2, 10*time.Second); slow > w.beat*3/2 {
-		return slow.Round(10 * time.Millisecond)
-	}
-	return w.beat
 }
 
 // expectFailover lets the run demand writes of any healthy majority, if the system replaces its

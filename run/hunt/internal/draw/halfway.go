@@ -7,6 +7,9 @@ import "schism/nemesis"
 func (e *episode) halfway() (all steps) {
 	e.allowAll()
 	nodes := e.members()
+	if len(nodes) > FewestNodes {
+		nodes = e.replicas()
+	}
 	if len(nodes) != FewestNodes || !e.can("kill") || e.untilWritten() == nil {
 		return e.lacks("it needs exactly three nodes that can be killed")
 	}

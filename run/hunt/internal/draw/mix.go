@@ -123,15 +123,6 @@ func (w *writer) episode(r *Recipe, random *rand.Rand) (steps, error) {
 	return one, nil
 }
 
-// silences reports whether steps make a node silent. Unlike a kill, that closes no connection.
-func silences(list steps) (found bool) {
-	each(list, func(s *step) {
-		kind := kindOf(*s)
-		found = found || kind.Form.Class == nemesis.CutsLinks || deposes(kind) && !crashes(kind)
-	})
-	return found
-}
-
 func (e *episode) underOtherLoad(inner steps) steps {
 	if e.needsClients(inner) || !e.can("load") || !e.chance(16) {
 		return inner

@@ -16,7 +16,7 @@ func (e *episode) pausedLeader() (all steps) {
 	if !e.can("pause") || !e.readsEverywhere() {
 		return nil
 	}
-	victims := e.members() // one of them is the leader
+	victims := e.replicas() // one of them is the leader
 	if e.aims() {
 		victims = slices.Repeat([]string{string(nemesis.Leader)}, 4)
 	}
@@ -35,11 +35,12 @@ func (e *episode) pausedLeader() (all steps) {
 	return all
 }
 
-// readsEverywhere reports whether each node holds data, and serves reads of registers or lists.
+// readsEverywhere reports whether the replicas, and no other nodes, serve reads
+// of registers or lists.
 func (w *writer) readsEverywhere() bool {
 	w.registers()
-	return len(w.base.Readers()) == len(w.base.Nodes()) && len(w.base.Layout().DataAt) == 0 &&
-		w.base.Workload.Mix.Read > 0
+	readers := w.base.Layout().Founders(w.base.Readers()).Nodes
+	return len(readers) > 1 && slices.Equal(readers, w.replicas()) && w.base.Workload.Mix.Read > 0
 }
 
 // takeover returns the steps in which the others replace a leader that has failed, and write.

@@ -56,11 +56,12 @@ func (e *episode) firstAccepted(write func() steps) steps {
 	return nil
 }
 
-// atOneNode strikes the leader, if the run can aim at it. A failure stays until the others write.
+// atOneNode strikes the leader, if the run can aim at it. A failure stays until the others write,
+// and then for the reads that may miss that write.
 func (e *episode) atOneNode(k nemesis.Kind) steps {
 	victim := e.leaderOr(nemesis.One, 100)
 	if deposes(k) {
-		return during(e.fault(isolating(k.Name), victim), e.takeover())
+		return during(e.fault(isolating(k.Name), victim), e.takeover(), wait(e.beats(unnoticed)))
 	}
 	return e.plain(e.fault(formOf(k), victim))
 }

@@ -120,7 +120,7 @@ func inGo() []*Recipe {
 		{Name: "strangers", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).strangers,
 			About: "A node misses changes of the members, and is needed as soon as it is back. " +
 				"It shows nodes that refuse a vote or a leader because their list of members is old."},
-		{Name: "paused-leader", Scope: Theme, Weight: 1, Needs: replicated, write: (*episode).pausedLeader,
+		{Name: "paused-leader", Scope: Theme, Weight: 2, Needs: replicated, write: (*episode).pausedLeader,
 			About: "Reads wait at a frozen leader while the others elect a new one and write. " +
 				"It shows reads without a majority."},
 		{Name: "long-outage", Scope: Theme, Weight: 1, write: (*episode).longOutage, factor: rarerIfOutageIsLong,

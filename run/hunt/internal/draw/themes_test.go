@@ -171,3 +171,27 @@ func TestInspect(t *testing.T) {
 		}
 	}
 }
+
+// A coordinator beside three replicas rules out no theme for replicas, and is not taken for one.
+func TestThemes_Coordinator(t *testing.T) {
+	s := surveyed(t, `
+name: coordinated
+cluster: {binary: /bin/sh, nodes: 4, ports: [client], clients-at: [n2, n3, n4], data-at: [[n1], [n2, n3, n4]]}
+client: {driver: redis}
+`)
+	l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: time.Second}}
+	missing := map[string]bool{"paused-leader": true, "each-leads": true, "halfway": true}
+	for _, one := range firstRuns(t, s, l, 80) {
+		if missing[one.Recipe.Name] {
+			one.Nemesis.Each(func(step *step) {
+				if step.Names("n1") && recipeOf(*step) == one.Recipe.Name {
+					t.Errorf("%s strikes the coordinator: %v", one.Recipe.Name, step)
+				}
+			})
+		}
+		delete(missing, one.Recipe.Name)
+	}
+	if len(missing) > 0 {
+		t.Errorf("these themes have had no run: %v", missing)
+	}
+}

@@ -14,10 +14,11 @@ steps:
         meanwhile:
           - {until: leader changed, within: $patience}
           - {$(wait|wait|load: 1000/s, for): $beats(1)} # many writes bring a snapshot
-          - partition: [[nodes of old, leader], rest]
+          - ask: {f: read, key: x, at: leader, name: heir, background: true} # the old one may lead again later
+          - partition: [[nodes of old, nodes of heir], rest]
             name: third
             meanwhile:
               - {end: old}
               - {until: written, within: $patience}
-              - kill: leader
+              - kill: nodes of heir
                 meanwhile: [{$crash: nodes of old, for: 10ms}, {end: third}, {until: written, within: $patience}]

@@ -1,0 +1,42 @@
+package draw
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// Cuts get longer only if each failover after a cut was slow. Older hunts know no quickest one.
+func TestBeatOfCuts(t *testing.T) {
+	w := newWriter(t, surveyed(t, store), 1)
+	w.beat = time.Second
+	for quickest, want := range map[time.Duration]time.Duration{1: 1, 6: 3, 0: 4} {
+		w.lessons.Leader = Leadership{AfterCut: 8 * time.Second, QuickestCut: quickest * time.Second}
+		if got := w.beatOfCuts(); got != want*time.Second {
+			t.Errorf("%+v: the beat is %v", w.lessons.Leader, got)
+		}
+	}
+}
+
+// Only what should outlast a failover gets longer, and only if the system is slow to notice it.
+func TestThemes_SlowCuts(t *testing.T) {
+	const recipe = `# Faults.
+set: {}
+steps:
+  - {kill: one, for: $beats(3)}
+  - {pause: one, for: $beats(1)}
+  - {pause: one, for: $beats(3)}
+  - {partition: [one, rest], meanwhile: [{wait: $beats(1)}, {wait: $beats(3)}]}
+`
+	s := surveyOf(t, Base{Text: []byte(store + "timeouts: {election: 1s}"), Only: []string{"mine"},
+		Recipes: map[string]string{"mine.yaml": recipe}})
+	for cut, want := range map[time.Duration]string{2: " 3s 1s 3s 0s 1s 3s ", 16: " 3s 1s 20s 0s 1s 20s "} {
+		var spans []time.Duration
+		one := firstRuns(t, s, Lessons{Leader: Leadership{AfterCut: cut * time.Second}}, 1)[0]
+		one.Nemesis.Each(func(s *step) { spans = append(spans, s.For) })
+		if !strings.Contains(fmt.Sprint(spans), want) {
+			t.Errorf("with a failover of %d s, the steps take %v, want%s", cut, spans, want)
+		}
+	}
+}
