@@ -62,8 +62,8 @@ func TestThrottle_KeepsStream(t *testing.T) {
 		_, _ = io.WriteString(a, sent)
 		a.Close()
 	}()
-	time.AfterFunc(quiet, func() { _ = p.impair(nil) })
 	began := time.Now()
+	time.AfterFunc(quiet, func() { _ = p.impair(nil) })
 	got, err := io.ReadAll(b)
 	if err != nil || string(got) != sent {
 		t.Errorf("%d of %d bytes came, or others: %v", len(got), len(sent), err)
