@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -23,6 +24,9 @@ import (
 // A node is blamed only against a control: a write succeeds with another bare majority, but not
 // when the node takes a place in that one. Among five nodes or more, it must fail in each place,
 // because a key may have only three replicas.
+//
+// Some systems wait for a paused node, and then evict it. It can only rejoin while all the others
+// run, so it gets time for that before the next pause.
 
 // recordNotShown records the nodes with data that cannot be shown to hold new writes.
 func (p *prober) recordNotShown(ctx context.Context) error {
@@ -116,12 +120,14 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 	if len(needed) == 0 {
 		return true
 	}
+	const noticed = time.Second // a write that takes so long may have waited for the paused nodes
 	nodes := p.Observer.Cluster
 	var o outcome
 	err := nodeset.Each(paused, func(node string) error { return nodes.PauseNode(ctx, node) })
 	if err == nil {
 		what := fmt.Sprintf("a write that needs %s, with %s paused", strings.Join(needed, ", "), strings.Join(paused, ", "))
-		o = await(ctx, what, clock.Now(ctx), func() []failure {
+		began := clock.Now(ctx)
+		o = await(ctx, what, began, func() []failure {
 			f := p.askInTurn(ctx, p.byRecency(writes, without(p.at(writes), paused...)), writes)
 			if f.why != "" {
 				f.why = fmt.Sprintf("with %s paused, a write needs %s, and none succeeds (%s)", strings.Join(paused, ", "),
@@ -131,6 +137,7 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 			for _, node := range majority {
 				shown[node] = true
 			}
+			p.evicts = p.evicts || clock.Since(ctx, began) >= noticed
 			p.Observer.Log.Event("%s succeeded", what)
 			return nil
 		})
@@ -146,10 +153,30 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 			o.failures[0].node = needed[0]
 			o.failures[0].why += ", although one succeeded without it"
 		}
-		p.report(ctx, o)
+	} else if p.evicts {
+		o = p.rejoin(ctx, paused, shown[needed[0]])
 	}
+	p.report(ctx, o)
 	return len(o.failures) == 0 && p.err == nil
 }
+
+// rejoin waits until some nodes serve again after their pause. If no write has succeeded in that
+// pause, a node may still be evicted without showing it. So all nodes then run for a while.
+func (p *prober) rejoin(ctx context.Context, paused []string, wrote bool) outcome {
+	clear(p.of(reads).now)
+	clear(p.of(writes).now)
+	names := strings.Join(paused, ", ")
+	o := p.await(ctx, names+" to serve again after the pause", clock.Now(ctx), func() []failure {
+		return p.round(ctx, append(slices.Clip(paused), wholeCluster))
+	})
+	if len(o.failures) == 0 && !wrote {
+		wait.For(ctx, p.fewFailovers())
+	}
+	o.doubt = cmp.Or(o.doubt, "it served until the check recovery paused "+names)
+	return o
+}
+
+func (p *prober) fewFailovers() time.Duration { return max(slowProbe, 3*p.Failover) }
 
 // awaitBriefly is like await, but gives up after the time of a few failovers. Such a short wait
 // proves nothing, so it returns failures only after an interrupt.
@@ -163,7 +190,7 @@ func (p *prober) awaitBriefly(ctx context.Context, what string, began time.Time,
 			return outcome{}
 		case !wait.For(ctx, pause):
 			return outcome{failures: failures, doubt: "the run was interrupted, so it may only be slow"}
-		case clock.Since(ctx, began) > max(slowProbe, 3*p.Failover):
+		case clock.Since(ctx, began) > p.fewFailovers():
 			return outcome{}
 		}
 	}

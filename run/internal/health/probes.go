@@ -40,6 +40,7 @@ type prober struct {
 	*Monitor
 	End
 	thorough bool // it asks all nodes, and writes
+	evicts   bool // a write has waited for a paused node, which may have lost its place
 	// last is true in the round before a report. That round swaps the used and the unused keys, in
 	// case a key is the cause: a list may be too long, or a client may know only some keys. None of
 	// its operations go into the history.

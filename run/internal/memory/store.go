@@ -32,6 +32,7 @@ const (
 	noPositions   = "no-positions"   // no defect: a status has no term and no position in the log
 	namesNone     = "names-none"     // no defect: the status of the last node never names a leader
 	threeReplicas = "three-replicas" // no defect: a write also needs two of n1, n2 and n3
+	evicts        = "evicts"         // no defect: it waits for a silent node, which must then rejoin
 	noFailover    = "no-failover"    // no defect: only the first node can lead
 	slowCopies    = "slow-copies"    // no defect: the same until it has led for ten seconds in a row
 
@@ -51,13 +52,14 @@ const (
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
-	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies}
+	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts}
 
 const (
 	// Latency is how long a node takes to answer.
 	Latency = time.Millisecond
 	// election is how long a majority needs to elect a leader.
 	election  = 300 * time.Millisecond
+	eviction  = 3 * time.Second // and as long again to rejoin
 	slowApply = 7 * time.Second
 	copyTime  = 10 * time.Second
 	loadTime  = 45 * time.Second
@@ -82,6 +84,8 @@ type node struct {
 	term    uint64
 	leader  string
 	deposed bool
+	evicted bool
+	worked  time.Time // when it last did
 	loaded  time.Time // until then it applies nothing
 	away    time.Time // until then it follows no leader
 	applied int       // entries of the log
@@ -129,6 +133,10 @@ func (c *Cluster) hasMajority(name string) bool {
 
 // served reports whether a node talks with a leader that has a majority.
 func (c *Cluster) served(name string) bool {
+	awaited := func(other string) bool { return !c.nodes[other].works() && c.nodes[other].joins() }
+	if c.has(evicts) && c.count(awaited) > 0 {
+		return false
+	}
 	return c.leader != "" && c.talk(c.leader, name) && c.nodes[name].joins() && slices.Contains(c.members, name)
 }
 
@@ -153,6 +161,9 @@ func (c *Cluster) candidate() (best string) {
 func (c *Cluster) step() {
 	if c.has(neverJoins) {
 		c.nodes[c.lastNode()].away = time.Now().Add(24 * time.Hour)
+	}
+	if c.has(evicts) {
+		c.evict()
 	}
 	if c.leader != "" && !c.hasMajority(c.leader) {
 		c.leader, c.vacant = "", time.Now()
@@ -190,6 +201,19 @@ func (c *Cluster) step() {
 				n.lists = c.founders()
 			}
 		}
+	}
+}
+
+// evict lets a leader drop the nodes that have long been silent. They need a leader to rejoin.
+func (c *Cluster) evict() {
+	for _, n := range c.nodes {
+		if n.works() {
+			n.worked = time.Now()
+		}
+		if c.leader != "" && time.Since(n.worked) >= eviction || c.leader == "" && n.evicted {
+			n.away = time.Now().Add(eviction)
+		}
+		n.evicted = !n.joins()
 	}
 }
 
