@@ -255,3 +255,19 @@ func TestRun_UntilRecovered(t *testing.T) {
 		})
 	}
 }
+
+// Only its readiness shows that a follower has started, if it serves no clients and has no status.
+func TestRun_UntilRecovered_SlowStart(t *testing.T) {
+	virtually(t, "ten seconds", func(t *testing.T) {
+		s := cutLeader(t, "cluster.nodes=3", "workload.rate=30/s", "workload.duration=1m", "workload.stop=after-faults",
+			"cluster.system=plain-memory", "cluster.options.defects=[leader-only]",
+			"nemesis=[{at: 1s, sequence: [{kill: n3, for: 1s}, {until: recovered, within: 50s}, {pause: n2, for: 1s}]}]")
+		o := inMemory(t)
+		wake := func(c *memory.Cluster, node string) { time.AfterFunc(10*time.Second, func() { c.Wake(node) }) }
+		changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { return neverBack{m, wake} })
+		_, h := mustRun(t.Context(), t, s, o)
+		if struck := h.Struck(); len(struck) != 2 || struck[1].Start.Truncate(time.Second) != 12*time.Second {
+			t.Errorf("struck: %+v\nwant the pause after 12s", struck)
+		}
+	})
+}

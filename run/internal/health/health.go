@@ -95,9 +95,9 @@ func (m *Monitor) Back(ctx context.Context, node string) error {
 	return m.Observer.AwaitApplied(ctx, node)
 }
 
-// recovered says which member does not yet follow the leader, does not serve as it did before the
-// first fault, or lists other members than the rest. The error names one that has exited, for which
-// it is no use to wait.
+// recovered says which member is not ready, does not yet follow the leader, does not serve as it
+// did before the first fault, or lists other members than the rest. The error names one that has
+// exited, for which it is no use to wait.
 func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 	if err := m.gone(ctx); err != nil {
 		return "", err
@@ -109,6 +109,9 @@ func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 	defer stop()
 	go wait.Once(up, func() bool { return m.gone(up) != nil }, stop)
 	late := m.notFollowing(up) // ranks second, because a time-out between two polls also sets it
+	if late == "" && !m.Unserved() {
+		late = m.notReady(up)
+	}
 	if err := m.gone(ctx); err != nil {
 		return "", err
 	}
@@ -170,6 +173,24 @@ func (m *Monitor) notFollowing(ctx context.Context) string {
 	for _, node := range nodes {
 		if why := m.astray(node); why != "" {
 			return node + ": " + why
+		}
+	}
+	return ""
+}
+
+// notReady waits for the members that were away, and are not polled. Each must serve a client or
+// pass the readiness check. It says what is missing, or returns "".
+func (m *Monitor) notReady(ctx context.Context) string {
+	for _, node := range m.Observer.Present() {
+		serves := func() bool { return m.servedAgain(node) }
+		if m.Observer.Polls(node) || !m.WasAway(node) || serves() {
+			continue
+		}
+		silent, stop := context.WithCancel(ctx)
+		go wait.Once(silent, serves, stop)
+		err := m.awaitNode(silent, node)
+		if stop(); err != nil && !serves() {
+			return node + ": " + err.Error()
 		}
 	}
 	return ""

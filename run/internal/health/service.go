@@ -204,6 +204,13 @@ func (s *Service) wroteAgain(nodes []string) bool {
 	return slices.ContainsFunc(nodes, func(node string) bool { return s.of(writes).last[node] >= s.changed })
 }
 
+// servedAgain reports whether a node has served a client since the last fault that struck.
+func (s *Service) servedAgain(node string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return max(s.of(reads).last[node], s.of(writes).last[node]) > s.changed
+}
+
 // WasAway reports whether a fault has stopped a node or cut it off since it joined.
 func (s *Service) WasAway(node string) bool {
 	s.mu.Lock()
