@@ -94,7 +94,12 @@ func TestRun_Recovery(t *testing.T) {
 		"one key is unreadable": {set: []string{plain, asked, defects("rotten-key"), "workload.keys=3"},
 			want: checker.Invalid, why: "after the last fault: no node can read the key x (n1, n2, n3: 3× wrong checksum)"},
 		"an unreadable list may be too long": {want: checker.Unknown, why: "the final read of x did not end",
+			set: []string{plain, asked, defects("rotten-key"), "workload.keys=3", "workload.name=append",
+				"workload.value-size=8000"}},
+		"a short list is unreadable": {want: checker.Invalid, why: "no node can read the key x",
 			set: []string{plain, asked, defects("rotten-key"), "workload.keys=3", "workload.name=append"}},
+		"a queue is unreadable": {want: checker.Invalid, why: "no node can read the key x",
+			set: []string{plain, asked, defects("rotten-key"), "workload.keys=3", "workload.name=queue"}},
 
 		"a dead replica forwards": {set: []string{plain, asked, failover, defects("deposed-dead")}, want: checker.Invalid,
 			why: "with n3 paused, a write needs n1, and none succeeds (n1, n2: 2× no leader), although one succeeded without"},

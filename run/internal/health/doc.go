@@ -27,7 +27,7 @@
 //   - No write succeeds that needs it.
 //
 // The cluster is not back if no node serves writes, or none serves reads, or none can read a
-// register or counter that has had an acknowledged write.
+// register, counter, short list or queue that has had an acknowledged write.
 //
 // That is a no-recovery only if all of these hold. Otherwise the run is unknown:
 //

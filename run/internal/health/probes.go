@@ -103,13 +103,8 @@ func (p *prober) ofCluster(ctx context.Context) failure {
 
 // ofUnread asks whether some node now serves the key that none served in the last reads. A store
 // with a corrupt record or a dead shard serves all other keys.
-//
-// The key must certainly have a small value. Otherwise the client may not understand that it has
-// none, or may not take an answer of that size.
 func (p *prober) ofUnread(ctx context.Context) failure {
-	const largestSmall = 60 << 10
-	small := p.Kind.Model == history.ModelCASRegister || p.Kind.Model == history.ModelCounter
-	if !small || p.ValueSize > largestSmall || !p.stored[p.Unread] || len(p.of(reads).last) == 0 {
+	if !p.readable(p.Unread) {
 		return failure{}
 	}
 	p.only = p.Unread
@@ -119,6 +114,23 @@ func (p *prober) ofUnread(ctx context.Context) failure {
 		f.why = fmt.Sprintf("no node can read the key %s (%s), although a write to it was acknowledged", p.Unread, f.why)
 	}
 	return f
+}
+
+// readable reports whether the client can certainly read a key. It may not understand that a key
+// has no value, may wait at an empty queue, or may not take a large answer.
+func (p *prober) readable(key string) bool {
+	const largest, number = 60 << 10, 20 // bytes
+	size := max(p.ValueSize, number)
+	if !p.stored[key] || len(p.of(reads).last) == 0 || size > largest {
+		return false
+	}
+	switch {
+	case p.Kind.Mix[history.Append] > 0:
+		return p.sent[key]*size <= largest
+	case p.Kind.Mix[history.Dequeue] > 0:
+		return p.emptied
+	}
+	return p.Kind.Model == history.ModelCASRegister || p.Kind.Model == history.ModelCounter
 }
 
 // askInTurn asks nodes for an operation until one serves it. Otherwise the failure has their

@@ -44,6 +44,8 @@ type Service struct {
 	harmed  bool                  // a fault may have left damage behind
 	away    map[string]bool       // the nodes that a fault has stopped or cut off since they joined
 	stored  map[string]bool       // the keys with an acknowledged write
+	sent    map[string]int        // how many writes each key may have had
+	emptied bool                  // a dequeue has found a queue empty
 	// writers has the fastest write of each node that was sent after the last event of a fault.
 	writers map[string]time.Duration
 	awaits  bool          // a step waits for a member to recover
@@ -73,7 +75,7 @@ func (s *Service) Note(e history.Event) {
 	defer s.mu.Unlock()
 	if s.calls == nil {
 		s.calls, s.writers = make(map[history.Process]history.Event), make(map[string]time.Duration)
-		s.stored = make(map[string]bool)
+		s.stored, s.sent = make(map[string]bool), make(map[string]int)
 	}
 	s.latest = e.At()
 	if e.Kind == history.Invoke {
@@ -87,6 +89,10 @@ func (s *Service) Note(e history.Event) {
 		e.Node = call.Node
 	}
 	k, ok := kindOf(call.F, call.Value), e.Kind == history.OK
+	s.emptied = s.emptied || ok && call.F == history.Dequeue && history.IsNil(e.Value)
+	if k == writes && e.Kind != history.Fail {
+		s.sent[call.Key]++
+	}
 	of, recent := s.of(k), call.At() >= s.fault
 	if history.Served(e.Kind, e.Error) {
 		if k == writes && recent {

@@ -42,7 +42,7 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 			a = workload.Answer{Kind: history.Fail, Error: "not the leader"}
 		case c.has(wedged) && c.term > 1 && history.Changes(op.F, op.Value):
 			a, hangs = workload.Answer{Kind: history.Fail, Error: "a transfer is in progress"}, c.has(writesHang)
-		case c.has(rottenKey) && c.term > 1 && op.F == history.Read && op.Key == "x":
+		case c.has(rottenKey) && c.term > 1 && history.TraitsOf(op.F).Shows && op.Key == "x":
 			a = workload.Answer{Kind: history.Fail, Error: "wrong checksum"}
 		case c.served(cl.to.Name):
 			a = c.serve(cl.to.Name, op)
