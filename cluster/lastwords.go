@@ -50,9 +50,10 @@ func (x Exit) Incident(node string) Incident {
 // can be long.
 const mostOfLog = 1 << 20
 
-// crash matches the line before the stack traces of a Go program that crashed, and the summary of
-// AddressSanitizer, unless that only counts leaks.
-var crash = lazy.Regexp(`(?m)^(panic: |fatal error: |SIG[A-Z]+: |SUMMARY: AddressSanitizer: \D).*$`)
+// crash matches the line before the stack traces of a Go program that crashed, the reason for the
+// end of an Erlang node, and the summary of AddressSanitizer, unless that only counts leaks.
+var crash = lazy.Regexp(`(?m)^(panic: |fatal error: |SIG[A-Z]+: |Kernel pid terminated |` +
+	`SUMMARY: AddressSanitizer: \D).*$`)
 
 // rustPanic matches the place of a panic in Rust, and its message. Since Rust 1.73 that has a line
 // of its own. A program may outlive the panic of a thread, so it counts only near the end of a log.

@@ -13,6 +13,7 @@ func TestLastWords(t *testing.T) {
 		"started\npanic: index out of range\n\ngoroutine 1 [running]:\nmain.main()\n": "panic: index out of range",
 		"Caused by: a\nCaused by: an old epoch\n\tat main\nExiting JVM\n":             "an old epoch",
 		"Exception in thread \"main\" no join\n\tat main\nclosed\n\tat run\n":         "no join",
+		"Kernel pid terminated (a)\n\nCrash dump is being written to: b...done\n":     "Kernel pid terminated (a)",
 		"SUMMARY: AddressSanitizer: SEGV\n==7==ABORTING\n":                            "SUMMARY: AddressSanitizer: SEGV",
 
 		"db: log.c:7: put: Assertion `n' failed.\n#0 abort\n":       "db: log.c:7: put: Assertion `n' failed.",
