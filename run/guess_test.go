@@ -1,7 +1,9 @@
 package run
 
 import (
+	"os"
 	"slices"
+	"strings"
 	"testing"
 
 	"schism/checker"
@@ -34,6 +36,15 @@ func TestRun_GuessLeader(t *testing.T) {
 		_, h := mustRun(t.Context(), t, s, inMemory(t))
 		if struck := h.Struck(); len(struck) != 2 || !slices.Equal(struck[1].Resolved().Targets["leader"], []string{"n1"}) {
 			t.Errorf("the faults are %+v", struck)
+		}
+	})
+	virtually(t, "the check recovery does not pause it", func(t *testing.T) {
+		s := cutLeader(t, append(set, "checks=[linearizable, recovery]", "timeouts.failover=300ms",
+			"nemesis=[{at: 1s, sequence: [{kill: n1, for: 1s}, {until: recovered, within: 5s}]}]")...)
+		outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
+		log, err := os.ReadFile(outcome.Dir.Log())
+		if err != nil || !strings.Contains(string(log), "with n1 paused") || strings.Contains(string(log), "with n2 paused") {
+			t.Errorf("n2 leads, and the log is:\n%s%v", log, err)
 		}
 	})
 	virtually(t, "no failover", func(t *testing.T) {

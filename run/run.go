@@ -326,6 +326,9 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	struck := make(chan error, 1)
 	go func() {
 		err := faults.Run(running)
+		if r.s.Cluster.GuessLeader {
+			r.health.GuessLeader(running, faults.Leaders)
+		}
 		if r.s.Workload.Stop == scenario.StopAfterFaults {
 			stop()
 		}

@@ -15,6 +15,7 @@ import (
 	"schism/internal/nodeset"
 	"schism/internal/pending"
 	"schism/internal/wait"
+	"schism/nemesis"
 )
 
 // A system that survives the loss of its leader acknowledges a write only when a majority holds it.
@@ -211,10 +212,21 @@ func (p *prober) resume(ctx context.Context, nodes []string) {
 	}
 }
 
-// likelyLeader returns the node of a group that says it leads, or else the one that wrote fastest.
+// GuessLeader notes who seems to lead after the last fault, while the clients still cause traffic.
+// To pause that node would cost a failover, which may also repair a dead replica.
+func (m *Monitor) GuessLeader(ctx context.Context, leaders nemesis.Leadership) {
+	if len(m.Fastest()) < 2 { // a node that alone serves writes is the leader
+		return
+	}
+	ctx, cancel := clock.WithTimeout(ctx, time.Second)
+	defer cancel()
+	m.guessed, _ = leaders.Leader(ctx) // likelyLeader has other sources
+}
+
+// likelyLeader returns the node of a group that says it leads, or seems to, or wrote fastest.
 func (p *prober) likelyLeader(group []string) string {
 	leader, _ := p.Observer.CurrentLeader()
-	candidates := slices.Concat([]string{leader}, p.Fastest(), p.byRecency(writes, group))
+	candidates := slices.Concat([]string{leader, p.guessed}, p.Fastest(), p.byRecency(writes, group))
 	return candidates[slices.IndexFunc(candidates, func(node string) bool { return slices.Contains(group, node) })]
 }
 

@@ -34,6 +34,7 @@ type Monitor struct {
 	Disagreement func(context.Context) (string, error)
 
 	Service
+	guessed string // the leader after the last fault; "": unknown
 }
 
 // Serve lets the faults of an Env wait for the system.
