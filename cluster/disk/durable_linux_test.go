@@ -118,6 +118,8 @@ func mapAndWrite(file, msync string) error {
 		return err
 	}
 	clear(memory[:10])
+	os.Stdout.Close() // a test may wait for this, and then hold the process by its input
+	_, _ = os.Stdin.Read(make([]byte, 1))
 	flags, err := strconv.Atoi(msync)
 	return errors.Join(err, unix.Msync(memory, flags), unix.Munmap(memory))
 }

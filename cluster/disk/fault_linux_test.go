@@ -1,8 +1,12 @@
 package disk
 
 import (
+	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strconv"
+	"syscall"
 	"testing"
 
 	"schism/cluster"
@@ -25,5 +29,25 @@ func TestChange_DuringFault(t *testing.T) {
 				t.Errorf("%+v is over after %s: %+v, %v", fault, change.Do, seen, err)
 			}
 		}
+	}
+}
+
+// A broken disk fails an msync. But a process that ends without one leaves no error for the next.
+func TestBroken_MappedPage(t *testing.T) {
+	for msync, fails := range map[int]bool{syscall.MS_SYNC: true, syscall.MS_ASYNC: false} {
+		d := newDisk(t)
+		file := filepath.Join(d.Data(), "cache")
+		mapper := exec.Command(os.Args[0], asMapper, file, strconv.Itoa(msync))
+		hold, errIn := mapper.StdinPipe()
+		written, errOut := mapper.StdoutPipe()
+		must(t, errIn, errOut, os.WriteFile(file, page(), 0o600), mapper.Start())
+		_, err := io.ReadAll(written)
+		d.Fail(cluster.DiskFault{Broken: true})
+		must(t, err, hold.Close())
+		if err := mapper.Wait(); (err != nil) != fails {
+			t.Errorf("with the flags %d, the process ends with %v", msync, err)
+		}
+		d.Fail(cluster.DiskFault{})
+		must(t, syncPath(file))
 	}
 }

@@ -39,14 +39,20 @@ func (f *file) Write(ctx context.Context, data []byte, offset int64) (written ui
 	}
 	d := f.node.disk
 	spared := d.calls.spared(offset)
-	// It is no call of a program if the kernel writes a mapped page back.
-	if caller, _ := fuse.FromContext(ctx); caller == nil || caller.Pid == 0 || spared >= len(data) {
+	if isWriteback(ctx) || spared >= len(data) {
 		errno = write()
 	} else if errno = d.call(ctx, cluster.CallWrite, f.node.Path(nil), "", write); errno == syscall.EIO && spared > 0 {
 		data = data[:spared]
 		errno = write()
 	}
 	return written, errno
+}
+
+// isWriteback reports whether the kernel writes a mapped page back, which is no call of a program.
+// That never fails: the kernel would keep the error for the next fsync, even after the fault.
+func isWriteback(ctx context.Context) bool {
+	caller, _ := fuse.FromContext(ctx)
+	return caller == nil || caller.Pid == 0
 }
 
 // Writev hides the one of LoopbackFile, which would write past the disk.
@@ -81,7 +87,7 @@ func (f *file) Allocate(ctx context.Context, offset, size uint64, mode uint32) s
 // what is there.
 func (f *file) write(ctx context.Context, offset uint64, size int, fills bool, do func() syscall.Errno) syscall.Errno {
 	d, end := f.node.disk, offset+uint64(size)
-	if errno := d.refuses(space); errno != 0 {
+	if errno := d.refuses(space); errno != 0 && !isWriteback(ctx) {
 		var now fuse.AttrOut
 		if errno != syscall.ENOSPC || f.Getattr(ctx, &now) != 0 || end > now.Size {
 			return errno
