@@ -43,7 +43,7 @@ func TestRun_GuessLeader(t *testing.T) {
 			"nemesis=[{at: 1s, sequence: [{kill: n1, for: 1s}, {until: recovered, within: 5s}]}]")...)
 		outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
 		log, err := os.ReadFile(outcome.Dir.Log())
-		if err != nil || !strings.Contains(string(log), "with n1 paused") || strings.Contains(string(log), "with n2 paused") {
+		if err != nil || !strings.Contains(string(log), "n1 paused") || strings.Contains(string(log), "n2 paused") {
 			t.Errorf("n2 leads, and the log is:\n%s%v", log, err)
 		}
 	})
