@@ -75,6 +75,11 @@ const afterCause = 2 << 10
 // uncaught matches the exception that has ended a Java program. Other threads may log after it.
 var uncaught = lazy.Regexp(`(?m)^Exception in thread "main" (.*)$`)
 
+// farewell matches errors in a row, and a last line that only announces the end. The first error
+// mostly causes the others.
+var farewell = lazy.Regexp(`(?m)^(.*\b(?:ERROR|FATAL|PANIC)\b.*)\n(?:.*\b(?:ERROR|FATAL|PANIC)\b.*\n)*` +
+	`(?:.*[]:] +)?(?i:aborting|exiting|terminating|shutting down)\W*\z`)
+
 // LastWords returns the line that best explains why a process exited: the line that blames the
 // machine or names its crash, or otherwise the last one. The log of this process is between the
 // offsets from and to.
@@ -101,6 +106,9 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	}
 	if line := uncaught().FindSubmatch(text[max(0, len(text)-afterDenial):]); line != nil {
 		return string(line[1])
+	}
+	if lines := farewell().FindSubmatch(text[max(0, len(text)-afterCause):]); lines != nil {
+		return string(lines[1])
 	}
 	return logline.Last(string(withoutUsage(text)))
 }

@@ -20,6 +20,9 @@ func TestLastWords(t *testing.T) {
 		"F0102 03:04:05 log.cc:7] no term\n*** trace: ***\n":        "F0102 03:04:05 log.cc:7] no term",
 		"terminate called after 'x'\n  what():  no term\nAborted\n": "terminate called after 'x' what(): no term",
 
+		"[ERROR] old\n[Note] up\n[ERROR] bad page\n[ERROR] no engine\n[ERROR] Aborting\n": "[ERROR] bad page",
+		"[ERROR] old\n[ERROR] no space, aborting\n":                                       "[ERROR] no space, aborting",
+
 		"EADDRINUSE\nshut down\n":                                          "EADDRINUSE",
 		"SIGABRT: abort\nPC=0x495081 m=0\nrax 0x0\n":                       "SIGABRT: abort",
 		"fatal error: out of memory\n" + strings.Repeat("stack\n", 10_000): "fatal error: out of memory",
