@@ -136,6 +136,14 @@ func (r *Runtime) rootless(ctx context.Context) bool {
 	return err == nil && slices.Contains(about.SecurityOptions, "name=rootless")
 }
 
+// Local reports whether the containers use the processors of this machine, and not those of a
+// virtual or another one.
+func (r *Runtime) Local(ctx context.Context) bool {
+	about, err := r.engine.Info(ctx)
+	here, _ := os.Hostname()
+	return err == nil && r.remote == nil && about.Name == here
+}
+
 // cure says what to do if the engine does not answer.
 func (r *Runtime) cure(err error) string {
 	switch {

@@ -15,6 +15,7 @@ import (
 
 	"schism/checker"
 	"schism/cmd/internal/pack"
+	"schism/docker"
 	"schism/run"
 	"schism/run/hunt"
 	"schism/scenario"
@@ -73,7 +74,7 @@ Meanwhile, the hunt keeps searching for other causes.`,
 	flags.StringSliceVar(&f.state.With, "with", nil, "faults to add, which few systems promise to survive: corrupt")
 	flags.StringSliceVar(&f.state.Ignore, "ignore", nil, "anomalies that the hunt does not report, such as stale-read")
 	flags.IntVar(&f.options.Jobs, "jobs", 0,
-		"how many scenarios run at the same time (default: 1 to 12 per CPU with child processes, else 1 per CPU)")
+		"how many scenarios run at the same time (default: 1 per CPU, and more while this machine has room)")
 	flags.BoolVar(&f.options.StopOnAnomaly, "stop-on-anomaly", false,
 		"stop at the first anomaly; a later --resume shrinks its scenario")
 	flags.StringVar(&f.maxDisk, "max-disk", "2GB", "maximum size of the hunt's directory")
@@ -122,7 +123,8 @@ func (f *huntFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	state.Runtime = runtime.Name()
-	f.options.UseIdle = f.options.Jobs == 0 && state.Runtime == "process"
+	engine, isDocker := runtime.(*docker.Runtime)
+	f.options.UseIdle = f.options.Jobs == 0 && (state.Runtime == "process" || isDocker && engine.Local(cmd.Context()))
 	f.options.Jobs = cmp.Or(f.options.Jobs, hunt.Jobs(runtime))
 	f.options.Run.Runtime = state.Runtime
 	fmt.Fprintf(cmd.ErrOrStderr(), "The hunt takes %v, with %s at a time on the runtime %s. It keeps at most %s in %s\n",

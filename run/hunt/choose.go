@@ -91,7 +91,7 @@ func (h *hunt) drawRun(n int) (one draw.Run, measured chan struct{}, err error) 
 		l.Startup, l.Slower, l.Seconds = learned.Startup, learned.Slower, h.state.secondsOfTurns()
 		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due(h.Shard)
 		l.Ease, l.Pace, l.Without = learned.Ease, draw.Pace(learned.Pace), append(h.avoided(random), futile...)
-		l.Running, measured = maps.Clone(h.openings), h.measured
+		l.Failing, l.Running, measured = learned.Failing, maps.Clone(h.openings), h.measured
 	})
 	one, err = h.Draw(l, h.state.Seed, n)
 	if err == nil && one.Recipe.Name != draw.FullSpeed && slices.Contains(futile, one.Workload.Name) &&

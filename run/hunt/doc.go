@@ -38,6 +38,7 @@
 //   - Which faults and workloads test nothing. If more than a third of their runs are vacuous, only
 //     one run in 16 may still have them. The same holds for disks that can fail, if the system does
 //     not start on them.
+//   - Which workloads are invalid at full speed. They wait until each recipe has had a turn.
 //   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that came just
 //     before it. Renames and truncates come first, then the rarest kinds (moments.go). Disk errors
 //     strike the calls that are frequent.
@@ -83,11 +84,14 @@
 // With child processes, the number of jobs follows the machine, from one to twelve for each
 // processor. A tenth to a fifth of its time stays idle, and half of its memory free. It grows only
 // while fewer than two clusters for each processor start. A run whose system has served no write
-// for five seconds lends its job to another run.
+// for five seconds lends its job to another run. With Docker on this machine, the jobs grow from
+// one for each processor to eight.
 //
 // Such a run ends early if a finding would explain it anyway: it has the faults of that finding,
 // has waited for the usual time of a recovery, and its nodes repeat the same error (stuckagain.go).
 //
 // Starting containers often takes longer than a run, so consecutive runs share a cluster. The next
-// run gets a new one after an anomaly, a theme, or a fault that may have left something behind.
+// run gets a new one after an anomaly, a theme, or a fault that may have left something behind. If
+// a start takes ten seconds or more, a cluster keeps its job for its four runs, and up to four mild
+// kinds of faults share their first run.
 package hunt

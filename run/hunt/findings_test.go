@@ -158,6 +158,7 @@ func TestLooksPast(t *testing.T) {
 		"needs unknown": {State{Findings: []*Finding{{}}}, [2]bool{}},
 		"avoidable":     {State{Findings: known("kill")}, [2]bool{true, false}},
 		"unavoidable":   {State{Findings: known()}, [2]bool{true, true}},
+		"at full speed": {State{Findings: []*Finding{{Has: []string{"load"}}}}, [2]bool{true, true}},
 		"ignored":       {State{Ignore: []string{"stale-read"}}, [2]bool{true, true}},
 	} {
 		for seed, want := range c.want {

@@ -198,10 +198,7 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 		return nil
 	})
 	if h.room != nil {
-		least, most := h.o.Jobs, h.o.Jobs
-		if h.o.UseIdle {
-			least, most = max(1, least/2), 6*most
-		}
+		least, most := h.jobRange()
 		workers.Go(func() error {
 			h.jobs.fill(ctx, least, most, h.room, h.overloaded)
 			return nil
@@ -211,6 +208,19 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 		stop()
 	}
 	return workers.Wait()
+}
+
+// jobRange returns how few and how many jobs the hunt may have.
+func (h *hunt) jobRange() (least, most int) {
+	const networks = 8 // Docker has addresses for about 30, and runs that rest need theirs too
+	switch jobs := h.o.Jobs; {
+	case !h.o.UseIdle:
+		return jobs, jobs
+	case h.Runtime.Name() == "process":
+		return max(1, jobs/2), 6 * jobs
+	default:
+		return jobs, max(jobs, networks)
+	}
 }
 
 // dispatch gives each free job to the search, and starts the examiner, until the hunt is over.

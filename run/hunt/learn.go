@@ -35,6 +35,8 @@ type experience struct {
 	// vacuous because of it.
 	Used   map[string]int `json:"used,omitempty"`
 	InVain map[string]int `json:"in_vain,omitempty"`
+	// Failing has the workloads that were invalid at full speed, without a failure.
+	Failing []string `json:"failing,omitempty"`
 	// Moments are the kinds of lines and calls that its runs have shown.
 	Moments moments `json:"moments,omitempty"`
 	// Leader is what happens when the leader fails.
@@ -75,11 +77,14 @@ func (l *experience) measure(one draw.Run, past *history.History) string {
 	return ""
 }
 
-// learn notes why a run of the search was vacuous, if it was.
+// learn notes why a run of the search was vacuous, and whether its workload fails by itself.
 func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 	l := &h.state.Learned
 	for _, name := range union([]string{s.Workload.Name}, faults(s)) {
 		countOne(&l.Used, name)
+	}
+	if len(h.state.news(r)) > 0 && draw.LastRecipe(s.Nemesis) == draw.FullSpeed {
+		l.Failing = union(l.Failing, []string{s.Workload.Name})
 	}
 	impatient := func(w checker.Worth) bool {
 		return w.Code == history.CodeLateRecovery || w.Code == history.CodeNotServed

@@ -139,3 +139,27 @@ func TestPace(t *testing.T) {
 		}
 	}
 }
+
+// A workload that fails by itself would end the first turns of the recipes before their faults.
+func TestOpening_FailingWorkload(t *testing.T) {
+	in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Text: []byte("name: store")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, lists := &hunt{Space: in, o: options(t, 1), state: &State{Seed: 1}}, 0
+	h.state.Learned.Leader.Known = true
+	for n := 1; n <= 30; n++ {
+		one, err := h.choose(t.Context(), n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		clear(h.openings)
+		if strings.HasSuffix(one.Workload.Name, "append") {
+			lists++
+			h.learn(one.Scenario, &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "G2"}}})
+		}
+	}
+	if lists != 2 {
+		t.Errorf("%d runs have lists, want only those at full speed; failing: %v", lists, h.state.Learned.Failing)
+	}
+}

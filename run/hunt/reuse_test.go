@@ -3,6 +3,7 @@ package hunt
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -18,6 +19,7 @@ import (
 	"schism/internal/logtime"
 	"schism/internal/testenv"
 	"schism/run"
+	"schism/run/hunt/internal/draw"
 	"schism/scenario"
 )
 
@@ -167,5 +169,23 @@ func TestHunt_EarlierRuns(t *testing.T) {
 	}
 	if err := h.tidy(); err != nil || !exists(h.runDir(f.Runs[0]-2)) {
 		t.Errorf("an earlier run of the finding is gone: %v", err)
+	}
+}
+
+// A group gives its job away after one run, unless its cluster was slow to start.
+func TestRunGroup_SlowStart(t *testing.T) {
+	for startup, want := range map[time.Duration]int{time.Second: 1, time.Minute: draw.GroupSize} {
+		in := surveyOf(t, draw.Base{Text: []byte(store), Only: []string{"kills"}})
+		h, runs := &hunt{Space: in, o: options(t, 1)}, 0
+		h.o.Run.Start = startSick
+		h.play = func(ctx context.Context, _ *scenario.Scenario, _ string, on *setup) (*checker.Result, error) {
+			_, err := on.start(ctx, nil, cluster.Spec{})
+			runs = on.runs
+			return &checker.Result{Verdict: checker.Valid}, err
+		}
+		err := h.load(t.Context(), &State{Seed: 1, Learned: experience{Startup: startup}})
+		if err = errors.Join(err, h.runGroup(t.Context(), func() bool { return true })); err != nil || runs != want {
+			t.Errorf("after a start of %v, the cluster has %d runs; error: %v", startup, runs, err)
+		}
 	}
 }

@@ -16,7 +16,8 @@ import (
 )
 
 // runGroup runs the scenarios of one group, until its job is wanted elsewhere. They use one cluster
-// in turn, as long as no fault can have left something behind in it.
+// in turn, as long as no fault can have left something behind in it. A cluster that was slow to
+// start keeps its job.
 func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 	first := h.begin()
 	on := &reuse{dir: h.path(fmt.Sprintf("%s%d", clusters, first)), instead: h.o.Run.Start}
@@ -30,7 +31,11 @@ func (h *hunt) runGroup(ctx context.Context, wanted func() bool) (err error) {
 		end()
 		err = errors.Join(err, h.over(first, n))
 	}()
-	for ; n <= lastOfGroup(first) && !ended(ctx) && (n == first || !wanted()); n++ {
+	precious := func() (yes bool) {
+		h.locked(func() { yes = on.runs > 0 && h.state.Learned.Startup >= draw.SlowStart })
+		return yes
+	}
+	for ; n <= lastOfGroup(first) && !ended(ctx) && (n == first || precious() || !wanted()); n++ {
 		one, err := h.choose(ctx, n)
 		if err != nil {
 			return err

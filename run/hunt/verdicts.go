@@ -161,6 +161,6 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 // the runs stop, if later ones can avoid what is known.
 func (s *State) looksPast(run *scenario.Scenario) bool {
 	return len(s.Ignore) > 0 || slices.ContainsFunc(s.Findings, func(f *Finding) bool {
-		return f.Stage > shrinkingFaults && (len(f.Needs) == 0 || run.Seed%2 == 0)
+		return causes.OnlyLoad(f.Has) || f.Stage > shrinkingFaults && (len(f.Needs) == 0 || run.Seed%2 == 0)
 	})
 }

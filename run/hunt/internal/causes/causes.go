@@ -20,7 +20,8 @@
 //     repeat only different ones have different causes, and so has a run in which they repeat
 //     none. An outage in such a run has the same cause.
 //   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
-//     fault with its scenario. They move on when it turns out to need what they lack.
+//     fault with its scenario, unless that only raises the load. They move on when it turns out to
+//     need what they lack.
 //   - A finding that needs a kill gets runs with a power loss only after one of them has shrunk to
 //     that kill. Likewise, one that needs no fault gets runs with faults only after one has shrunk
 //     to it, and the same again for a power loss.
@@ -109,7 +110,7 @@ func (f Finding) Fits(has []string) bool {
 		return Subset(OfFaults(f.Needs), has) || f.ofFeature(has)
 	}
 	ours, theirs := Strongest(f.Has), Strongest(has)
-	return len(ours) == 0 || len(theirs) == 0 || Overlap(ours, theirs)
+	return len(ours) == 0 || len(theirs) == 0 || OnlyLoad(ours) || Overlap(ours, theirs)
 }
 
 // sameError reports whether an anomaly is a crash with the very error of the finding.

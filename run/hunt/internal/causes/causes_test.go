@@ -112,3 +112,12 @@ func TestCause_Stuck(t *testing.T) {
 		}
 	}
 }
+
+// What shows at full speed mostly shows at any speed, and so under every fault.
+func TestFits_OnlyLoad(t *testing.T) {
+	for has, want := range map[string]bool{"load": true, "load kill": false, "slow-disk": false} {
+		if got := (Finding{Has: strings.Fields(has)}).Fits([]string{"partition"}); got != want {
+			t.Errorf("a new finding with %s fits a partition: %t", has, got)
+		}
+	}
+}

@@ -84,6 +84,9 @@ func Essential(traits []string) []string {
 	return rest
 }
 
+// OnlyLoad reports whether a change of the load is the only fault among some traits.
+func OnlyLoad(traits []string) bool { return slices.Equal(OfFaults(traits), []string{"load"}) }
+
 // Subset reports whether all has each element of part.
 func Subset(part, all []string) bool {
 	return !slices.ContainsFunc(part, func(one string) bool { return !slices.Contains(all, one) })

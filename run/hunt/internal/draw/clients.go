@@ -3,8 +3,6 @@ package draw
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 )
 
@@ -17,10 +15,7 @@ func (d *draft) prefer(name, mix string) {
 		return
 	}
 	other := *d
-	other.settings = filter(d.settings, func(s string) bool { // these belong to the workload that was drawn
-		path, _, _ := strings.Cut(s, "=")
-		return !slices.Contains([]string{"workload.aborts", "workload.mix", "workload.watchers"}, path)
-	})
+	other.drop("workload.aborts", "workload.mix", "workload.watchers") // these belong to the workload that was drawn
 	settings := []string{"workload.name=" + name}
 	if mix != "" {
 		settings = append(settings, "workload.mix="+mix)

@@ -42,9 +42,9 @@ func oneOf(values ...string) func(*rand.Rand, *draft) string {
 // drawWorkload chooses among the workloads that the client supports. A short hunt gives most
 // recipes only one turn, so workloads that hide losses come only after those turns.
 func drawWorkload(random *rand.Rand, d *draft) string {
-	var hiding []string // in these, the next operation covers a lost write
+	var hiding []string // in these, the next operation covers a lost write, or another anomaly comes first
 	if d.waits(Theme, d.lessons.Turns) || d.waits(Episode, d.lessons.Turns) {
-		hiding = []string{"multi-register", "mutex"}
+		hiding = append([]string{"multi-register", "mutex"}, d.lessons.Failing...)
 	}
 	revealing := []string{"append", "list-append", "register"} // these show the most
 	names := append(workload.Names(), slices.Repeat(revealing, 4)...)

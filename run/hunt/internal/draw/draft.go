@@ -84,6 +84,14 @@ func (d *draft) try(settings ...string) bool {
 	return err == nil
 }
 
+// drop removes settings that the hunt has chosen. The base has them until the next try.
+func (d *draft) drop(paths ...string) {
+	d.settings = filter(d.settings, func(s string) bool {
+		path, _, _ := strings.Cut(s, "=")
+		return !slices.Contains(paths, path)
+	})
+}
+
 // propose is try for a setting that the user may have decided.
 func (d *draft) propose(path string, value any) {
 	if d.isOpen(path) {

@@ -37,6 +37,7 @@ func (e *episode) fullSpeed() steps {
 		}
 		return 4
 	}))
+	e.drop(failoverSetting) // or the run would end by pausing nodes, which may take many failovers
 	e.propose("workload.watchers", false)
 	e.propose("workload.keys", 2)
 	e.propose("workload.clients", min(24, e.mostClients()))

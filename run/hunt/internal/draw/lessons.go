@@ -17,12 +17,16 @@ type Lessons struct {
 	Ease    int           // how often to halve the load, and to double the time-outs
 	Pace    Pace
 	Without []string // kinds of faults to leave out, unless no others are left
+	Failing []string // workloads that are invalid without a failure
 	Moments []Moment // at which to strike, the most urgent first
 	Leader  Leadership
 	Running map[string]int     // how many runs of each opening go on
 	Seconds map[string]float64 // how long a turn of each recipe has taken on average
 	Turns   Turns              // must not be nil
 }
+
+// SlowStart is the time from which a new cluster costs more than the faults of a short run.
+const SlowStart = 10 * time.Second
 
 // Disks, in Lessons.Without, stands for all steps that need disks that can fail.
 const Disks = "disks"

@@ -48,8 +48,9 @@ func (w *writer) swarm() {
 func (w *writer) episodes() (all steps) {
 	const most = 8
 	// The other kinds of runs grow with the time-outs. Episodes would else get little of a slow
-	// system's time.
+	// system's time. They also take at least as long as the start of their cluster.
 	enough := min(max(16*w.beat, 10*time.Second), 25*time.Second)
+	enough = max(enough, w.lessons.Startup)
 	again, seed := w.chance(10), w.random.Uint64()
 	var last *Recipe
 	for i := 0; i < most && w.estimate(all) < enough; i++ {

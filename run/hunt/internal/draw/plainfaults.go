@@ -10,25 +10,40 @@ import (
 
 const plainFaults = "plain-faults"
 
-// plainFaults strikes with the next kind of fault at the leader, and then at all nodes. A run has
-// only one kind, so a bug that is easy to find hides no other.
-func (e *episode) plainFaults() steps {
+// plainFaults strikes with the next kind of fault at the leader, and then at all nodes.
+func (e *episode) plainFaults() (all steps) {
 	e.forTheme()
 	e.allowAll()
 	kinds := filter(e.allowed, func(k nemesis.Kind) bool {
 		return k.Form.Class != nemesis.Changes && k.Name != "load" && (e.drift >= leastDrift || !drifts(k))
 	})
 	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
-	i := slices.IndexFunc(kinds, func(k nemesis.Kind) bool { return e.owns(k.Name) && e.opens(k.Name) })
-	if i < 0 {
+	if kinds = e.nextKinds(kinds); len(kinds) == 0 {
 		return e.lacks("each fault has had its turn")
 	}
 	if !e.lessons.Leader.Known && len(e.base.Nodes()) >= FewestNodes {
 		e.guess()
 	}
 	e.writeOnce(30)
-	return join(e.firstAccepted(func() steps { return e.atOneNode(kinds[i]) }),
-		e.firstAccepted(func() steps { return e.atAllNodes(kinds[i]) }))
+	for _, k := range kinds {
+		all = join(all, e.firstAccepted(func() steps { return e.atOneNode(k) }),
+			e.firstAccepted(func() steps { return e.atAllNodes(k) }))
+	}
+	return all
+}
+
+// nextKinds returns the first kind that has not had its turn. A run has only one, so a bug that is
+// easy to find hides no other. But if clusters start slowly, the mild kinds share their runs.
+func (e *episode) nextKinds(kinds []nemesis.Kind) (next []nemesis.Kind) {
+	most := min(1+int(e.lessons.Startup/SlowStart), 4)
+	mild := func(k nemesis.Kind) bool { return !crashes(k) && !k.Traits.MayExit }
+	for _, k := range kinds {
+		fits := len(next) == 0 || mild(k) && mild(next[0]) && k.Traits.Lingers == next[0].Traits.Lingers
+		if fits && len(next) < most && e.owns(k.Name) && e.opens(k.Name) {
+			next = append(next, k)
+		}
+	}
+	return next
 }
 
 // urgency puts crashes first. They need no knowledge of the time-outs, which the first runs have

@@ -1,8 +1,10 @@
 package draw
 
 import (
+	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"schism/nemesis"
 )
@@ -36,5 +38,28 @@ func TestCrashes_ShowLosses(t *testing.T) {
 	}
 	if w := byRecipe(t, surveyed(t, store, "workload.name=mutex"), "kills", Lessons{}, 1).Workload; w.Name != "mutex" {
 		t.Errorf("%s has replaced the workload of the scenario", w.Name)
+	}
+}
+
+// On a system that starts slowly, the same kinds of faults need fewer clusters.
+func TestPlainFaults_SlowStart(t *testing.T) {
+	s := surveyed(t, store)
+	open := func(startup time.Duration) (runs int, kinds map[string]bool) {
+		l, kinds := Lessons{Startup: startup, Turns: make(Turns), Leader: Leadership{Known: true}}, map[string]bool{}
+		for n := 1; ; n++ {
+			one, err := s.Draw(l, 1, n)
+			if err != nil {
+				t.Fatal(err)
+			} else if one.Recipe.Scope != Opening {
+				return runs, kinds
+			} else if one.Recipe.Name == plainFaults {
+				runs++
+				one.Nemesis.Each(func(s *step) { kinds[kindOf(*s).Name] = true })
+			}
+		}
+	}
+	many, want := open(time.Second)
+	if few, got := open(time.Minute); 3*few > 2*many || !maps.Equal(got, want) {
+		t.Errorf("%d runs have %v; with quick starts, %d have %v", few, got, many, want)
 	}
 }

@@ -67,7 +67,7 @@ func inGo() []*Recipe {
 			About: "Each workload runs once as fast as answers come, on two keys and without a failure. It shows " +
 				"lost updates under contention, and which load later runs can have."},
 		{Name: plainFaults, Scope: Opening, Weight: 1, write: (*episode).plainFaults,
-			About: "Each kind of fault has one run, in which it strikes the leader and then all nodes. " +
+			About: "Each kind of fault has one turn, in which it strikes the leader and then all nodes. " +
 				"It shows files that are rewritten without fsync, and other bugs that need only one fault."},
 		{Name: "rewrites", Scope: Opening, Weight: 1, write: (*episode).rewrites,
 			About: "Each file that is rewritten in place has one run, in which a node dies while that file is empty. " +
