@@ -162,6 +162,8 @@ func (d *Disk) mount() (err error) {
 			DirectMountStrict: asRoot,                     // others need fusermount3
 			DisableXAttrs:     true,                       // else the kernel asks for them before every write
 			Logger:            log.New(io.Discard, "", 0), // it would report each Close as an error
+
+			ExplicitDataCacheControl: true, // see node.Open
 		},
 		EntryTimeout: &unchanged, AttrTimeout: &unchanged, NegativeTimeout: &unchanged,
 		NullPermissions: true,

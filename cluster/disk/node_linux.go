@@ -219,11 +219,16 @@ func nameOf(root string, ino uint64) (name string) {
 // may switch O_DIRECT off later, which the live copy would not notice.
 const emulated = syscall.O_TRUNC | syscall.O_SYNC | syscall.O_DSYNC | syscall.O_DIRECT
 
-// Open implements fs.NodeOpener.
+// Open implements fs.NodeOpener. The kernel must keep its cache: if it dropped a page during a
+// write, a read could fill that with the old data for good. A broken disk takes no writes, and its
+// reads must fail.
 func (n *node) Open(ctx context.Context, flags uint32) (fusefs.FileHandle, uint32, syscall.Errno) {
 	f, fuseFlags, errno := n.LoopbackNode.Open(ctx, flags&^emulated)
 	if errno != 0 {
 		return nil, 0, errno
+	}
+	if !n.disk.fault.Load().Broken {
+		fuseFlags |= fuse.FOPEN_KEEP_CACHE
 	}
 	return &file{f.(*fusefs.LoopbackFile), n}, fuseFlags, 0
 }
