@@ -41,6 +41,7 @@ func (r *run) newMonitor() *health.Monitor {
 		Recovered: r.o.Hunt.Recovered, Disagreement: r.disagreement,
 	}
 	m.Direct = cmp.Or(r.s.Workload.Retry, workload.RetryNone) == workload.RetryNone
+	m.Unconditional = r.s.Workload.Mix.Write > 0
 	return m
 }
 

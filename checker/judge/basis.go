@@ -107,6 +107,9 @@ func unwritten(h *history.History, after time.Duration) (n int) {
 		if op.CallTime <= after || history.TraitsOf(op.F).Shows || !history.Changes(op.F, op.Input) {
 			continue
 		}
+		if op.Error == history.Aborted { // a rollback needs no other node
+			continue
+		}
 		if n++; history.Served(op.Outcome, op.Error) {
 			return 0
 		}

@@ -98,3 +98,26 @@ func TestOutage_AfterDiskError(t *testing.T) {
 		}
 	}
 }
+
+// A node that commits nothing may still roll back, or compare with its own value.
+func TestOutage_AnswersWithoutWrites(t *testing.T) {
+	for _, c := range []struct {
+		others, answer string
+		want           checker.Verdict
+	}{
+		{history.Write, history.Aborted, checker.Invalid},
+		{history.Write, history.Mismatch, checker.Invalid},
+		{history.CAS, history.Mismatch, checker.Valid},
+	} {
+		h := script(t, asking(0, 1, "ok")+"1 kill n1\n"+asking(1, 26, "fail")+"26 heal")
+		for i := range h.Operations {
+			o := &h.Operations[i]
+			if o.F = c.others; o.Outcome == history.Fail && i%3 == 0 {
+				o.F, o.Error = history.CAS, c.answer
+			}
+		}
+		if check := (Checker{Limits{Outage: 20 * time.Second}}).Check(t.Context(), h); check.Verdict != c.want {
+			t.Errorf("%+v: %v: %s", c, check.Verdict, check.Message)
+		}
+	}
+}

@@ -107,7 +107,7 @@ func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over 
 	times, leader := []time.Duration{f.Start}, f.Resolved().Targets[string(nemesis.Leader)]
 	for _, op := range h.Operations {
 		if history.Served(op.Outcome, op.Error) && history.Changes(op.F, op.Input) && !slices.Contains(leader, op.Node) &&
-			f.Start < op.ReturnTime && op.ReturnTime <= f.End {
+			op.Error != history.Aborted && f.Start < op.ReturnTime && op.ReturnTime <= f.End {
 			times, over = append(times, op.ReturnTime), over || op.CallTime >= f.Active
 		}
 	}

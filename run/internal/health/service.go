@@ -31,6 +31,9 @@ func kindOf(f string, value history.Value) kind {
 type Service struct {
 	// Direct is true if clients never retry, so each operation begins at the node of its invocation.
 	Direct bool
+	// Unconditional is true if clients send plain writes. A node may see a mismatch although it cannot
+	// write, so that counts as a write only without those.
+	Unconditional bool
 
 	mu      sync.Mutex
 	calls   map[history.Process]history.Event // the invocations that have no completion yet
@@ -95,12 +98,12 @@ func (s *Service) Note(e history.Event) {
 	}
 	of, recent := s.of(k), call.At() >= s.fault
 	if history.Served(e.Kind, e.Error) {
-		if k == writes && recent {
+		if k == writes && recent && (ok || !s.Unconditional && e.Error != history.Aborted) {
 			took := e.At() - call.At()
 			s.writers[answeredBy] = min(took, cmp.Or(s.writers[answeredBy], took))
 		}
 		if !ok {
-			return // a node may see a mismatch although it cannot write
+			return
 		}
 	}
 	of.now[e.Node] = ok && recent
