@@ -176,7 +176,8 @@ func (c *Cluster) step() {
 		c.leader = next
 		c.term++
 		if c.has(leadsAlone) {
-			c.nodes[c.lastNode()].leader = c.lastNode()
+			alone := c.nodes[c.lastNode()] // in term 0, the others would seem to follow it until their next poll
+			alone.leader, alone.term = c.lastNode(), c.term+1
 		}
 		if c.has(revertsChanges) {
 			c.members = c.founders()
