@@ -12,6 +12,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/write"
 )
 
 // Pace is the load that a scenario plans.
@@ -102,12 +103,8 @@ func (p Plan) basis(h *history.History) (*checker.Basis, []checker.Worth) {
 
 // unwritten returns how many writes were sent after a time, or 0 if the system served one of them.
 func unwritten(h *history.History, after time.Duration) (n int) {
-	for i := range h.Operations {
-		op := &h.Operations[i]
-		if op.CallTime <= after || history.TraitsOf(op.F).Shows || !history.Changes(op.F, op.Input) {
-			continue
-		}
-		if op.Error == history.Aborted { // a rollback needs no other node
+	for op := range write.All(h) {
+		if op.CallTime <= after {
 			continue
 		}
 		if n++; history.Served(op.Outcome, op.Error) {

@@ -10,6 +10,7 @@ import (
 	"schism/checker/nodes"
 	"schism/history"
 	"schism/internal/reasons"
+	"schism/internal/write"
 )
 
 // An outage is a time in which clients asked a connected, healthy majority in vain. Unlike the
@@ -71,24 +72,9 @@ func outage(k *timeline) (*checker.Anomaly, string) {
 	return nil, doubt
 }
 
-// demand returns the writes of a history, or all operations if it has none. A node without a leader
-// may go on answering reads, and rolling back. It may also see mismatches, so they count only if
-// there are hardly any plain writes: a lock, for example, may be held for long.
+// demand returns the writes of a history, or all operations if it has none.
 func demand(h *history.History) (ops []history.Operation, what string) {
-	const hardly = 20 // one of so many writes
-	plain := 0
-	for i := range h.Operations {
-		if o := &h.Operations[i]; !history.TraitsOf(o.F).Shows && history.Changes(o.F, o.Input) {
-			if ops = append(ops, *o); o.F == history.Write {
-				plain++
-			}
-		}
-	}
-	conditional := plain*hardly < len(ops)
-	ops = slices.DeleteFunc(ops, func(o history.Operation) bool {
-		return o.Error == history.Aborted || o.Error == history.Mismatch && !conditional
-	})
-	if len(ops) == 0 {
+	if ops = slices.Collect(write.All(h)); len(ops) == 0 {
 		return h.Operations, "operation"
 	}
 	return ops, "write"

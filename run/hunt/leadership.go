@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/internal/write"
 	"schism/nemesis"
 	"schism/run/hunt/internal/draw"
 )
@@ -105,9 +106,9 @@ func forwards(h *history.History) bool {
 // the other nodes have not written.
 func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over bool) {
 	times, leader := []time.Duration{f.Start}, f.Resolved().Targets[string(nemesis.Leader)]
-	for _, op := range h.Operations {
-		if history.Served(op.Outcome, op.Error) && history.Changes(op.F, op.Input) && !slices.Contains(leader, op.Node) &&
-			op.Error != history.Aborted && f.Start < op.ReturnTime && op.ReturnTime <= f.End {
+	for op := range write.All(h) {
+		if history.Served(op.Outcome, op.Error) && !slices.Contains(leader, op.Node) &&
+			f.Start < op.ReturnTime && op.ReturnTime <= f.End {
 			times, over = append(times, op.ReturnTime), over || op.CallTime >= f.Active
 		}
 	}

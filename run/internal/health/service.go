@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/history"
+	"schism/internal/write"
 )
 
 // kind is a kind of operations that a node may serve.
@@ -20,7 +21,7 @@ const (
 )
 
 func kindOf(f string, value history.Value) kind {
-	if !history.TraitsOf(f).Shows && history.Changes(f, value) {
+	if write.Is(f, value) {
 		return writes
 	}
 	return reads
@@ -31,8 +32,7 @@ func kindOf(f string, value history.Value) kind {
 type Service struct {
 	// Direct is true if clients never retry, so each operation begins at the node of its invocation.
 	Direct bool
-	// Unconditional is true if clients send plain writes. A node may see a mismatch although it cannot
-	// write, so that counts as a write only without those.
+	// Unconditional is true if clients send plain writes.
 	Unconditional bool
 
 	mu      sync.Mutex
@@ -98,7 +98,7 @@ func (s *Service) Note(e history.Event) {
 	}
 	of, recent := s.of(k), call.At() >= s.fault
 	if history.Served(e.Kind, e.Error) {
-		if k == writes && recent && (ok || !s.Unconditional && e.Error != history.Aborted) {
+		if k == writes && recent && !write.Void(e.Error, s.Unconditional) {
 			took := e.At() - call.At()
 			s.writers[answeredBy] = min(took, cmp.Or(s.writers[answeredBy], took))
 		}
