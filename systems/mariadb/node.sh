@@ -6,6 +6,7 @@ if [ ! -e "$DATADIR/created" ]; then
 	rm -rf "$DATADIR"
 	mariadb-install-db --datadir="$DATADIR" --user=mysql --skip-name-resolve
 	touch "$DATADIR/created"
+	sync "$DATADIR/created" "$DATADIR" # or a power loss would make the next start delete all data
 	[ -z "$FIRST" ] || set -- "$@" --wsrep-new-cluster
 fi
 exec mariadbd --no-defaults --user=mysql --datadir="$DATADIR" --socket="$DATADIR/socket" "$@"
