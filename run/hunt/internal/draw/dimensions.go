@@ -47,10 +47,13 @@ func drawWorkload(random *rand.Rand, d *draft) string {
 		hiding = append([]string{"multi-register", "mutex"}, d.lessons.Failing...)
 	}
 	revealing := []string{"append", "list-append", "register"} // these show the most
-	names := append(workload.Names(), slices.Repeat(revealing, 4)...)
-	return pick(random, filter(names, func(name string) bool {
-		return name == d.base.Workload.Name || slices.Contains(d.workloads, name) && !slices.Contains(hiding, name)
-	})...)
+	names := filter(append(workload.Names(), slices.Repeat(revealing, 4)...), func(name string) bool {
+		return name == d.base.Workload.Name || slices.Contains(d.workloads, name)
+	})
+	if showing := filter(names, func(name string) bool { return !slices.Contains(hiding, name) }); len(showing) > 0 {
+		names = showing
+	}
+	return pick(random, names...)
 }
 
 // drawMix gives a share to each operation of the workload that the driver has, and leaves some out

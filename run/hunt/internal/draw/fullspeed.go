@@ -37,7 +37,9 @@ func (e *episode) fullSpeed() steps {
 		}
 		return 4
 	}))
-	e.drop(failoverSetting) // or the run would end by pausing nodes, which may take many failovers
+	if l := e.lessons.Leader; max(l.Failover, l.AfterCut) > enoughTime/2 {
+		e.drop(failoverSetting) // or the run would end by pausing nodes, which may take many failovers
+	}
 	e.propose("workload.watchers", false)
 	e.propose("workload.keys", 2)
 	e.propose("workload.clients", min(24, e.mostClients()))
