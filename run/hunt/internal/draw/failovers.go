@@ -43,6 +43,7 @@ func (e *episode) failovers() (all steps) {
 	e.guess()
 	e.beat = cmp.Or(e.base.ElectionTimeout(), time.Second/2)
 	e.registers()
+	e.propose("workload.keys", 1) // with shards or locks, other keys may not notice the failure
 	e.propose("workload.rate", perSecond(max(e.lessons.usualRate(), 100/float64(1+e.lessons.Ease))))
 	e.propose("workload.clients", min(30, e.mostClients()))
 	e.propose("workload.timeout", e.lessons.shortTimeout())
