@@ -32,16 +32,17 @@ type clientPool struct {
 	tally *tally // nil until the history begins
 }
 
-// connect prepares the system for the clients, and connects them before the clock of the run
-// starts: some are slow to connect.
-func (p *clientPool) connect(ctx context.Context) error {
+// setUp prepares the system for the clients.
+func (p *clientPool) setUp(ctx context.Context) error {
 	pending.Next(ctx, "a node to accept the set-up of the clients")
 	if err := p.removeTraces(ctx); err != nil { // a run that died may have left some
 		return err
 	}
-	if err := p.session.Setup(ctx, p.writers()); err != nil {
-		return err
-	}
+	return p.session.Setup(ctx, p.writers())
+}
+
+// connect connects the clients before the clock of the run starts: some are slow to connect.
+func (p *clientPool) connect(ctx context.Context) error {
 	p.wrote = true
 	if err := p.tryPadding(ctx); err != nil {
 		return err

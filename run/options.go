@@ -13,7 +13,7 @@ import (
 
 // bounds are the time limits of the phases of a run that wait.
 type bounds struct {
-	startup time.Duration // how long a new cluster has needed to become ready; 0 until then
+	startup time.Duration // how long a new cluster has needed until it served; 0 until then
 	ready   time.Duration // from the start of the nodes to a cluster that is ready
 	recover time.Duration // from the last heal until the nodes have caught up
 	final   time.Duration // to read states that can be compared; also to read every key
@@ -76,8 +76,8 @@ type Options struct {
 	Stop func(context.Context) error
 	// Round is how many runs have used the cluster before. Each of them has keys of its own.
 	Round int
-	// Started gets the time that the cluster needed to become ready. It returns the time that a new
-	// cluster needs, which is longer if this one was used before.
+	// Started gets the time that the cluster needed to accept the set-up of the clients. It returns
+	// the time that a new cluster needs, which is longer if this one was used before.
 	Started func(took time.Duration) time.Duration
 }
 

@@ -38,8 +38,20 @@ func (r *run) ready(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the cluster did not become ready: %w; the nodes' logs are in %s/nodes", err, r.dir)
 	}
+	r.log.Printf("%s, %v after the start of the cluster", state, time.Since(r.began).Round(time.Millisecond))
+	return nil
+}
+
+// connect prepares the system and its clients, and notes how long the system needed to start. That
+// includes the set-up: many systems open their ports long before they serve.
+func (r *run) connect(ctx context.Context) error {
+	if err := r.clients.setUp(ctx); err != nil {
+		return err
+	}
 	took := time.Since(r.began).Round(time.Millisecond)
-	r.log.Printf("%s, %v after the start of the cluster", state, took)
+	if err := r.clients.connect(ctx); err != nil {
+		return err
+	}
 	if r.o.Started != nil {
 		took = r.o.Started(took)
 	}

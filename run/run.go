@@ -206,7 +206,7 @@ func (r *run) record(ctx context.Context) (err error) {
 		pending.Next(ctx, "the answers of the client")
 		return r.use(r.clients.writers())
 	}
-	if err := r.clients.connect(ctx); err != nil {
+	if err := r.connect(ctx); err != nil {
 		return err
 	}
 	if err := r.beginHistory(ctx); err != nil {

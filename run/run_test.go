@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/clients"
 	"schism/cluster"
 	"schism/cluster/clustertest"
 	"schism/history"
@@ -63,6 +64,34 @@ func TestRun_StartupWithoutBuild(t *testing.T) {
 		mustRun(t.Context(), t, cutLeader(t), o)
 		if took.Truncate(time.Minute) != time.Minute {
 			t.Errorf("the start took %v, want a minute", took)
+		}
+	})
+}
+
+// lateDriver belongs to a system that opens its ports long before it serves.
+type lateDriver struct {
+	clients.Driver `yaml:"-"`
+}
+
+type lateSession struct{ clients.Session }
+
+func (d lateDriver) Start(clients.Run) (clients.Session, error) {
+	return lateSession{clients.Alone(d.Driver)}, nil
+}
+
+func (lateSession) Setup(context.Context, []cluster.Node) error {
+	time.Sleep(20 * time.Second)
+	return nil
+}
+
+func TestRun_StartupWithSetUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, o, took := cutLeader(t), inMemory(t), time.Duration(0)
+		s.Client.Options = lateDriver{s.Client.Options}
+		o.Started = func(d time.Duration) time.Duration { took = d; return d }
+		mustRun(t.Context(), t, s, o)
+		if took.Truncate(10*time.Second) != 20*time.Second {
+			t.Errorf("the start took %v, want 20 s", took)
 		}
 	})
 }

@@ -169,7 +169,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	return outcome.Result, nil
 }
 
-// started notes how long a cluster needed to become ready, and returns how long a new one needs.
+// started notes how long a cluster needed until it served, and returns how long a new one needs.
 func (h *hunt) started(took time.Duration, isNew bool) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -20,7 +20,7 @@ import (
 type experience struct {
 	// Client has the settings that limit a client program to what it can do.
 	Client []string `json:"client,omitempty"`
-	// Startup is how long the last new cluster took until it was ready.
+	// Startup is how long the last new cluster took until it served.
 	Startup time.Duration `json:"startup,omitempty"`
 	// Pace is how fast the system is.
 	Pace pace `json:"pace,omitzero"`
