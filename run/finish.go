@@ -48,7 +48,7 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		last.ReadLists(ctx)
 		waiting, stop := r.impatient(asked)
 		defer stop()
-		err = r.health.AwaitRecovery(waiting, r.end(last.Reads))
+		err = r.health.AwaitRecovery(waiting, r.end(&last))
 	}
 	if ctx.Err() != nil {
 		err = errors.Join(err, r.journal.recordInterrupt("during the last reads"))
@@ -80,7 +80,7 @@ func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFun
 const unusedRound = 1000
 
 // end configures the wait for the system to serve again after the last fault.
-func (r *run) end(reads health.Reads) health.End {
+func (r *run) end(last *final.Reader) health.End {
 	unused := r.s.Workload.Options()
 	unused.Round, unused.WriteOnce = unusedRound+r.o.Round, 0
 	// The wait takes minutes, and would add little to a run that has its anomaly.
@@ -88,7 +88,7 @@ func (r *run) end(reads health.Reads) health.End {
 	wanted := !r.journal.halted.Load() && !slices.Contains(expect.Allow, checker.NoRecovery)
 	others := len(expect.Anomalies) > 0 && !slices.Contains(expect.Anomalies, checker.NoRecovery)
 	return health.End{
-		Reads:  reads,
+		Reads: last.Reads, ReadRest: last.ReadRest,
 		Always: wanted && slices.Contains(r.s.Checks, nodes.Recovery{}.Name()), IfUnknown: wanted && !others,
 		MayPause: r.s.Limits.LeaderChanges == nil && r.s.Limits.TermGrowth == nil, // a pause may cause an election
 		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),

@@ -11,6 +11,7 @@ import (
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/history"
 	"schism/internal/testenv"
 	"schism/run/internal/machine"
 	"schism/run/internal/memory"
@@ -167,6 +168,42 @@ func TestRun_Recovery(t *testing.T) {
 			wantVerdict(t, r, c.want, c.why)
 			if c.want == checker.Valid && slices.Contains(c.set, failover) && len(h.NotShown) > 0 {
 				t.Errorf("no write has needed %v", h.NotShown)
+			}
+		})
+	}
+}
+
+// The system serves nothing for a minute after the clients have stopped.
+func TestRun_LateRecovery(t *testing.T) {
+	for name, c := range map[string]struct {
+		then    memory.Failure
+		slowest string
+		want    checker.Verdict
+	}{
+		"it has all its data":      {"", "1s", checker.Unknown},
+		"it has lost its data":     {memory.ForgetsAll, "1s", checker.Invalid},
+		"the scenario allows that": {"", "90s", checker.Valid},
+	} {
+		virtually(t, name, func(t *testing.T) {
+			o := inMemory(t)
+			var store *memory.Cluster
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { store = m; return m })
+			o.Hunt.Played = func() {
+				store.Break(memory.StopsServing)
+				time.AfterFunc(time.Minute, func() { store.Break(c.then) })
+			}
+			s := cutLeader(t, "cluster.nodes=3", "cluster.system=plain-memory", "checks=[linearizable, recovery]",
+				"timeouts.slowest="+c.slowest, "workload.keys=5", "nemesis=[{at: 1s, for: 1s, kill: n3}]")
+			outcome, h := mustRun(t.Context(), t, s, o)
+			wantVerdict(t, outcome.Result, c.want, "")
+			read := make(map[string]bool)
+			for _, op := range h.Operations {
+				if op.Outcome == history.OK && op.CallTime > time.Minute {
+					read[op.Key] = true
+				}
+			}
+			if len(read) != 5 {
+				t.Errorf("of five keys, the run has read %v after the recovery", read)
 			}
 		})
 	}

@@ -50,7 +50,7 @@ func explainWaste(s *scenario.Scenario, r *checker.Result, failure error) (cause
 			cause = "the run was disturbed, or the system came back late"
 		}
 		return cause, whyUnknown(r), "Read the logs of its nodes: this may be a bug. If the machine was busy, lower " +
-			"--jobs. docs/verdicts.md explains each reason."
+			"--jobs. If the system is only slow, raise timeouts.slowest. docs/verdicts.md explains each reason."
 	}
 	why = whyVacuous(r)
 	starved, culprit := blame(s, r)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -73,13 +74,33 @@ func (l *keyReader) readKeys(ctx context.Context, keys []string) (read int, miss
 	return int(done.Load()), missing, err
 }
 
+// ReadRest reads the keys that Read has given up. The run stays undecided if nothing is wrong with
+// them, but a slow recovery, or one key that is locked, must not hide a loss.
+func (r *Reader) ReadRest(ctx context.Context, free history.Process) error {
+	at := slices.Index(r.Keys, r.Unread)
+	if r.stateful() || r.mayLag() || at < 0 {
+		return nil
+	}
+	r.Free = free
+	pending.Next(ctx, "the rest of the final reads")
+	l := r.newKeyReader(func(context.Context) ([]string, error) { return r.serving(), nil })
+	defer l.clients.close()
+	_, _, err := l.readKeys(ctx, slices.Concat(r.Keys[at+1:], r.Keys[at:at+1]))
+	return err
+}
+
+// stateful reports whether the reads depend on earlier ones.
+func (r *Reader) stateful() bool {
+	_, resumes := r.Generator.(resumer)
+	_, delivers := r.Generator.(workload.Deliverer)
+	return resumes || delivers || r.Kind.Drains
+}
+
 // maxReaders returns how many may read side by side. That is one if later reads depend on theirs.
 // A reader uses one node at a time, so it takes one for each client of each node to keep all busy.
 func (l *keyReader) maxReaders() int {
-	_, resumes := l.Generator.(resumer)
-	_, delivers := l.Generator.(workload.Deliverer)
 	_, consumes := l.Generator.(workload.Consumer) // its reads change nothing in the system
-	if !consumes && (resumes || delivers || l.Kind.Drains) || l.Eventual || l.Clients == 0 {
+	if !consumes && l.stateful() || l.Eventual || l.Clients == 0 {
 		return 1
 	}
 	return l.perNode() * len(l.heard)

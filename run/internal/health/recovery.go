@@ -45,6 +45,8 @@ type End struct {
 	Report    func(cluster.Incident)
 	Restarted func(node string) bool
 	LastWords func(node string) string // of its log
+	// ReadRest reads the keys from Unread on, when the system serves again.
+	ReadRest func(ctx context.Context, free history.Process) error
 }
 
 // Reads is what the last reads of a run have shown about the nodes.
@@ -83,8 +85,9 @@ func (m *Monitor) AwaitRecovery(ctx context.Context, end End) error {
 	// The time in which the clients have asked in vain counts too. It is at most half, because their
 	// load may have been the cause.
 	began := end.Began.Add(-min(m.Overdue(), m.Patience()/2))
+	overwritten := false // by operations that the history lacks
 	o := p.await(ctx, "the system to serve again", began, func() (failures []failure) {
-		failures = p.round(ctx, suspects)
+		failures, overwritten = p.round(ctx, suspects), p.last
 		suspects = suspects[:0]
 		for _, f := range failures {
 			suspects = append(suspects, f.node)
@@ -94,6 +97,9 @@ func (m *Monitor) AwaitRecovery(ctx context.Context, end End) error {
 	if len(o.failures) > 0 {
 		p.report(ctx, o)
 		return p.err
+	}
+	if p.thorough && p.Unread != "" && !overwritten && p.err == nil {
+		return p.ReadRest(ctx, p.Free)
 	}
 	return errors.Join(p.recordNotShown(ctx), p.err)
 }
