@@ -114,7 +114,7 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 }
 
 // LastLines returns the last eight lines of a log between two offsets, indented for an error
-// message. A usage text does not count, and of a crash only its first lines do.
+// message. A usage text does not count, and of a crash or a stack trace only its first lines do.
 func LastLines(log io.ReaderAt, from, to int64) string {
 	const maxBytes, maxLines = 4 << 10, 8
 	text, err := io.ReadAll(io.NewSectionReader(log, max(from, to-longestUsage), min(to-from, longestUsage)))
@@ -128,7 +128,14 @@ func LastLines(log io.ReaderAt, from, to int64) string {
 		return " (none)"
 	}
 	lines := strings.Split(string(text), "\n")
-	return "\n    " + strings.Join(lines[max(0, len(lines)-maxLines):], "\n    ")
+	first := max(0, len(lines)-maxLines)
+	for i, line := range slices.Backward(lines[1:]) { // the first one may be cut
+		if line != "" && line == strings.TrimLeft(line, " \t") {
+			first = min(first, i+1)
+			break
+		}
+	}
+	return "\n    " + strings.Join(lines[first:min(len(lines), first+maxLines)], "\n    ")
 }
 
 // longestUsage is the size of the longest log that may consist of an error and a usage text.

@@ -62,6 +62,8 @@ func TestLastLines(t *testing.T) {
 		"\n":                               " (none)",
 		"started\nthe disk is full\n\n":    "\n    started\n    the disk is full",
 		strings.Repeat("again\n", 9) + "x": strings.Repeat("\n    again", 7) + "\n    x",
+
+		"started\nno such host\n" + strings.Repeat("\tat f\n", 20): "\n    no such host" + strings.Repeat("\n    \tat f", 7),
 	} {
 		log = before + log
 		if got := LastLines(strings.NewReader(log), int64(len(before)), int64(len(log))); got != want {
