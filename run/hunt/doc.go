@@ -34,7 +34,7 @@
 //     A run without a first write can prove nothing, so it ends within seconds.
 //   - That the load is too high: a kind of operation never succeeds, or the fewest jobs keep the
 //     machine busy. The next 30 runs have fewer clients, a lower rate, more keys and longer
-//     time-outs (learn.go).
+//     time-outs. After eight good runs, a single bad one is not enough for that (learn.go).
 //   - Which faults and workloads test nothing. If more than a third of their runs are vacuous, only
 //     one run in 16 may still have them. The same holds for disks that can fail, if the system does
 //     not start on them.

@@ -25,7 +25,7 @@ type experience struct {
 	// Pace is how fast the system is.
 	Pace pace `json:"pace,omitzero"`
 	// Ease is how often the load was halved, because the system or the machine did not take it.
-	// Calm counts the runs since it last changed.
+	// Calm counts the runs since it last changed, or operations last starved.
 	Ease int `json:"ease,omitempty"`
 	Calm int `json:"calm,omitempty"`
 	// Slower is how often a run was vacuous because the system needed longer to recover than it
@@ -51,6 +51,7 @@ const (
 	mostEase   = 4
 	mostSlower = 4
 	calmRuns   = 30 // after which the hunt tries twice the load
+	provenLoad = 8  // calm runs, after which a single one in which operations starve is chance
 	seldom     = 16 // one of so many runs may still have what is mostly in vain
 )
 
@@ -98,6 +99,8 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 	}
 	l.Calm++
 	switch {
+	case starved && l.Calm > provenLoad:
+		l.Calm = 0
 	case starved && !l.futile(s.Workload.Name):
 		h.ease("a kind of operation never succeeded")
 	case l.Calm >= calmRuns && l.Ease > 0:

@@ -48,6 +48,28 @@ func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
 	}
 }
 
+// A lower load costs the bursts of 30 runs, so one unlucky run among good ones does not cause it.
+func TestHunt_KeepsProvenLoad(t *testing.T) {
+	in := few(t, "name: store", "kill")
+	s, err := in.Parse()
+	if err != nil {
+		t.Fatal(err)
+	}
+	results := map[rune]*checker.Result{
+		'.': {Verdict: checker.Valid},
+		'x': {Verdict: checker.Vacuous, Stats: checker.Stats{OK: 1}, Worth: []checker.Worth{{Code: checker.CodeNoSuccess}}},
+	}
+	for runs, want := range map[string]int{"..x": 1, ".........x": 0, ".........x..x": 1, ".........x.........x": 0} {
+		h := &hunt{Space: in, o: options(t, 1), state: new(State)}
+		for _, r := range runs {
+			h.learn(s, results[r])
+		}
+		if got := h.state.Learned.Ease; got != want {
+			t.Errorf("after %s, the ease is %d, want %d", runs, got, want)
+		}
+	}
+}
+
 // A system that does not start on disks that can fail costs few runs, and the hunt says so.
 func TestHunt_DoesNotStartOnDisks(t *testing.T) {
 	in := few(t, "name: store\ncluster: {nodes: 3}\nworkload: {name: register}", "kill", "power-loss", "full-disk")
