@@ -50,7 +50,7 @@ func (h *hunt) slowest() (lines []string) {
 	return lines
 }
 
-// sayFixed warns of a scenario that allows only few nodes or clients. When a leader fails, few
+// sayFixed warns of few nodes, few clients and needless containers. When a leader fails, few
 // clients all wait for it, and none meets the next one.
 func (h *hunt) sayFixed() {
 	const few = 3 // for each node
@@ -63,5 +63,8 @@ func (h *hunt) sayFixed() {
 	_, noFive := h.Parse(nodes + "=5")
 	if err == nil && noFive == nil && !h.Chooses(nodes) && len(s.Nodes()) == draw.FewestNodes {
 		h.o.Say("some bugs need five nodes; without %s, the hunt tries three and five", nodes)
+	}
+	if err == nil && h.Runtime.Name() == "docker" && s.Cluster.Runtime != "docker" && s.NeedsContainers() == nil {
+		h.o.Say("starting containers takes much of a hunt's time; with --runtime process, it makes more runs")
 	}
 }
