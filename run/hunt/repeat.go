@@ -74,11 +74,7 @@ type series struct {
 
 // tallyOf returns the runs of a scenario so far.
 func (e *examiner) tallyOf(f *Finding, s *scenario.Scenario) (*tally, error) {
-	c, err := shrink.Brief(s)
-	if err != nil {
-		return nil, err
-	}
-	text, err := c.Identity()
+	text, err := shrink.Identity(s)
 	key := series{text, e.ends.apart, e.ends.guess}
 	if f.tallies == nil {
 		f.tallies = make(map[series]*tally)

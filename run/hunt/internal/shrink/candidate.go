@@ -40,12 +40,17 @@ type Candidate struct {
 
 // Brief writes a scenario in its shortest form. All steps keep their names.
 func Brief(s *scenario.Scenario) (*Candidate, error) {
+	tidy(s)
+	text, err := s.Brief()
+	return &Candidate{Scenario: s, Text: text}, err
+}
+
+// tidy removes what makes no difference to a run.
+func tidy(s *scenario.Scenario) {
 	if s.Workload.Retry == workload.RetryNone { // else it would count as an unusual setting
 		s.Workload.Retry = ""
 	}
 	s.Description = ""
-	text, err := s.Brief()
-	return &Candidate{Scenario: s, Text: text}, err
 }
 
 // WithoutUnusedNames returns the text without the names to which no step refers.
@@ -60,8 +65,13 @@ func (c *Candidate) WithoutUnusedNames() ([]byte, error) {
 
 // Identity returns a text that scenarios share if their runs count together. It lacks unused names,
 // and the limits that Fit and Hurry set: those change with each cluster that the hunt times.
-func (c *Candidate) Identity() (string, error) {
-	d, err := newDraft(c.Text)
+func Identity(s *scenario.Scenario) (string, error) {
+	tidy(s)
+	text, err := s.Encode()
+	if err != nil {
+		return "", err
+	}
+	d, err := newDraft(text)
 	if err != nil {
 		return "", err
 	}
@@ -74,7 +84,7 @@ func (c *Candidate) Identity() (string, error) {
 			step.For = 0
 		}
 	})
-	text, err := d.encode()
+	text, err = d.encode()
 	return string(text), err
 }
 
