@@ -12,7 +12,6 @@ import (
 
 	"schism/checker"
 	"schism/history"
-	"schism/internal/write"
 )
 
 // Pace is the load that a scenario plans.
@@ -103,7 +102,7 @@ func (p Plan) basis(h *history.History) (*checker.Basis, []checker.Worth) {
 
 // unwritten returns how many writes were sent after a time, or 0 if the system served one of them.
 func unwritten(h *history.History, after time.Duration) (n int) {
-	for op := range write.All(h) {
+	for op := range h.Writes() {
 		if op.CallTime <= after {
 			continue
 		}

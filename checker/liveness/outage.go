@@ -10,7 +10,6 @@ import (
 	"schism/checker/nodes"
 	"schism/history"
 	"schism/internal/reasons"
-	"schism/internal/write"
 )
 
 // An outage is a time in which clients asked a connected, healthy majority in vain. Unlike the
@@ -74,7 +73,7 @@ func outage(k *timeline) (*checker.Anomaly, string) {
 
 // demand returns the writes of a history, or all operations if it has none.
 func demand(h *history.History) (ops []history.Operation, what string) {
-	if ops = slices.Collect(write.All(h)); len(ops) == 0 {
+	if ops = slices.Collect(h.Writes()); len(ops) == 0 {
 		return h.Operations, "operation"
 	}
 	return ops, "write"

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"schism/history"
-	"schism/internal/write"
 	"schism/nemesis"
 	"schism/run/hunt/internal/draw"
 )
@@ -106,7 +105,7 @@ func forwards(h *history.History) bool {
 // the other nodes have not written.
 func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over bool) {
 	times, leader := []time.Duration{f.Start}, f.Resolved().Targets[string(nemesis.Leader)]
-	for op := range write.All(h) {
+	for op := range h.Writes() {
 		if history.Served(op.Outcome, op.Error) && !slices.Contains(leader, op.Node) &&
 			f.Start < op.ReturnTime && op.ReturnTime <= f.End {
 			times, over = append(times, op.ReturnTime), over || op.CallTime >= f.Active

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"schism/history"
-	"schism/internal/write"
 )
 
 // kind is a kind of operations that a node may serve.
@@ -21,7 +20,7 @@ const (
 )
 
 func kindOf(f string, value history.Value) kind {
-	if write.Is(f, value) {
+	if history.IsWrite(f, value) {
 		return writes
 	}
 	return reads
@@ -98,7 +97,7 @@ func (s *Service) Note(e history.Event) {
 	}
 	of, recent := s.of(k), call.At() >= s.fault
 	if history.Served(e.Kind, e.Error) {
-		if k == writes && recent && !write.Void(e.Error, s.Unconditional) {
+		if k == writes && recent && !history.Void(e.Error, s.Unconditional) {
 			took := e.At() - call.At()
 			s.writers[answeredBy] = min(took, cmp.Or(s.writers[answeredBy], took))
 		}
