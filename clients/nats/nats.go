@@ -119,7 +119,8 @@ func (c *client) connect(ctx context.Context) error {
 		limit = min(limit, time.Until(end))
 	}
 	conn, err := nats.Connect("nats://"+c.address,
-		nats.NoReconnect(), nats.IgnoreDiscoveredServers(), nats.Timeout(limit))
+		nats.NoReconnect(), nats.IgnoreDiscoveredServers(), nats.Timeout(limit),
+		nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {})) // the default one prints to the terminal
 	if err != nil {
 		return err
 	}
