@@ -62,6 +62,7 @@ type Reader struct {
 	Lists
 
 	health.Reads            // what Read has shown about the nodes
+	rest         []string   // the other keys that Read gave up with Unread
 	mu           sync.Mutex // guards Free, Served, the Generator and keyReader.reached
 }
 

@@ -28,6 +28,7 @@ func (l *keyReader) readKeys(ctx context.Context, keys []string) (read int, miss
 	defer stop()
 	var taken, done atomic.Int64
 	var failed sync.Once
+	unread := slices.Clone(keys) // a key that is read becomes empty
 	next := func(by *keyReader) bool {
 		i := int(taken.Add(1)) - 1
 		if i >= len(keys) {
@@ -38,6 +39,7 @@ func (l *keyReader) readKeys(ctx context.Context, keys []string) (read int, miss
 			failed.Do(func() { missing, err, l.Unread = why, failure, keys[i] })
 			stop()
 		} else if ctx.Err() == nil {
+			unread[i] = ""
 			done.Add(1)
 		}
 		return ctx.Err() == nil
@@ -62,6 +64,7 @@ func (l *keyReader) readKeys(ctx context.Context, keys []string) (read int, miss
 		}
 	}
 	group.Wait()
+	l.rest = slices.DeleteFunc(unread, func(key string) bool { return key == "" || key == l.Unread })
 	for _, helper := range helpers {
 		if helper.progress.After(l.progress) {
 			l.progress = helper.progress
@@ -77,15 +80,14 @@ func (l *keyReader) readKeys(ctx context.Context, keys []string) (read int, miss
 // ReadRest reads the keys that Read has given up. The run stays undecided if nothing is wrong with
 // them, but a slow recovery, or one key that is locked, must not hide a loss.
 func (r *Reader) ReadRest(ctx context.Context, free history.Process) error {
-	at := slices.Index(r.Keys, r.Unread)
-	if r.stateful() || r.mayLag() || at < 0 {
+	if r.stateful() || r.mayLag() || r.Unread == "" {
 		return nil
 	}
 	r.Free = free
 	pending.Next(ctx, "the rest of the final reads")
 	l := r.newKeyReader(func(context.Context) ([]string, error) { return r.serving(), nil })
 	defer l.clients.close()
-	_, _, err := l.readKeys(ctx, slices.Concat(r.Keys[at+1:], r.Keys[at:at+1]))
+	_, _, err := l.readKeys(ctx, append(r.rest, r.Unread))
 	return err
 }
 

@@ -3,6 +3,7 @@ package final
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -392,4 +393,34 @@ func TestFinalReads_LogsSideBySide(t *testing.T) {
 			}
 		})
 	}
+}
+
+// locked is a slow client that refuses some keys.
+type locked func(key string) bool
+
+func (locked) Close() {}
+func (l locked) Do(ctx context.Context, op workload.Op) workload.Answer {
+	if l(op.Key) {
+		return workload.Answer{Kind: history.Fail, Error: "locked"}
+	}
+	return sluggish(100*time.Millisecond).Do(ctx, op)
+}
+
+// When one reader gives up, the keys that the others have begun are left for later too.
+func TestFinalReads_RestOfAllReaders(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stuck := []string{"k50", "k51", "k52"}
+		r := readerOf("register", func(string) workload.Client {
+			return locked(func(key string) bool { return slices.Contains(stuck, key) })
+		}, 30*time.Second)
+		for r.Recorder, r.Timeout, r.Clients = new(notebook), time.Second, 4; len(r.Keys) < 100; {
+			r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
+		}
+		_, missing, err := r.finalReads(t.Context(), 1,
+			func(context.Context) ([]string, error) { return []string{"n1"}, nil })
+		left := slices.Sorted(slices.Values(append(r.rest, r.Unread)))
+		if err != nil || missing == "" || !slices.Equal(left, stuck) {
+			t.Errorf("left for later: %v, want %v; missing %q, error %v", left, stuck, missing, err)
+		}
+	})
 }
