@@ -123,15 +123,16 @@ func LastLines(log io.ReaderAt, from, to int64) string {
 		text = bytes.Join(lines[:min(len(lines), maxLines)], nil)
 	}
 	text = withoutUsage(text)
-	text = bytes.TrimSpace(text[max(0, len(text)-maxBytes):])
+	cut := max(0, len(text)-maxBytes)
+	text = bytes.TrimSpace(text[cut:])
 	if err != nil || len(text) == 0 {
 		return " (none)"
 	}
 	lines := strings.Split(string(text), "\n")
 	first := max(0, len(lines)-maxLines)
-	for i, line := range slices.Backward(lines[1:]) { // the first one may be cut
-		if line != "" && line == strings.TrimLeft(line, " \t") {
-			first = min(first, i+1)
+	for i, line := range slices.Backward(lines) {
+		if whole := i > 0 || cut == 0; whole && line != "" && line == strings.TrimLeft(line, " \t") {
+			first = min(first, i)
 			break
 		}
 	}

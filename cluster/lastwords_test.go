@@ -63,6 +63,7 @@ func TestLastLines(t *testing.T) {
 		"started\nthe disk is full\n\n":    "\n    started\n    the disk is full",
 		strings.Repeat("again\n", 9) + "x": strings.Repeat("\n    again", 7) + "\n    x",
 
+		"no class\n" + strings.Repeat("\tat f\n", 20):              "\n    no class" + strings.Repeat("\n    \tat f", 7),
 		"started\nno such host\n" + strings.Repeat("\tat f\n", 20): "\n    no such host" + strings.Repeat("\n    \tat f", 7),
 	} {
 		log = before + log
