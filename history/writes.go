@@ -14,13 +14,13 @@ func IsWrite(f string, input Value) bool {
 	return !TraitsOf(f).Shows && Changes(f, input)
 }
 
-// Void reports whether a write that failed for this reason says nothing about the system. A
+// Inconclusive reports whether a write that failed for this reason says nothing about the system. A
 // mismatch counts unless clients send plain writes too: a lock, for example, may be held for long.
-func Void(why string, plain bool) bool {
+func Inconclusive(why string, plain bool) bool {
 	return why == Aborted || plain && reasons.IsServed(why)
 }
 
-// Writes returns the writes that are not void.
+// Writes returns the writes that are not inconclusive.
 func (h *History) Writes() iter.Seq[Operation] {
 	const hardly = 20 // fewer plain writes than one in so many may only create the keys
 	var all []*Operation
@@ -34,7 +34,7 @@ func (h *History) Writes() iter.Seq[Operation] {
 	}
 	return func(yield func(Operation) bool) {
 		for _, o := range all {
-			if !Void(o.Error, plain*hardly >= len(all)) && !yield(*o) {
+			if !Inconclusive(o.Error, plain*hardly >= len(all)) && !yield(*o) {
 				return
 			}
 		}

@@ -91,7 +91,7 @@ func (o proofOp) contradicts(focus proofOp, kind checker.Contradicted) bool {
 }
 
 func (o proofOp) weight() int {
-	if history.TraitsOf(o.F).Shows || !history.Changes(o.F, o.Input) {
+	if !history.IsWrite(o.F, o.Input) {
 		return 0
 	}
 	return 1

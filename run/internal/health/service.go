@@ -97,7 +97,7 @@ func (s *Service) Note(e history.Event) {
 	}
 	of, recent := s.of(k), call.At() >= s.fault
 	if history.Served(e.Kind, e.Error) {
-		if k == writes && recent && !history.Void(e.Error, s.Unconditional) {
+		if k == writes && recent && !history.Inconclusive(e.Error, s.Unconditional) {
 			took := e.At() - call.At()
 			s.writers[answeredBy] = min(took, cmp.Or(s.writers[answeredBy], took))
 		}
