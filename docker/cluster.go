@@ -1,6 +1,7 @@
 package docker
 
 import (
+	"archive/tar"
 	"cmp"
 	"context"
 	"errors"
@@ -29,8 +30,10 @@ type Cluster struct {
 	images  map[string]string // of the nodes, by upgrade
 	data    string            // the directory in a node at which its volume is mounted
 	nodes   []*node
+	folders *newFolders
 
 	networks []string // ids of those that were created
+	pool     *Pool    // gets the network and the holders when the cluster is closed; nil: they are removed
 
 	project    *types.Project // the compose file that this run uses; nil: none
 	projecting sync.Mutex     // guards its services
@@ -45,6 +48,7 @@ type Cluster struct {
 
 func newCluster(r *Runtime, spec cluster.Spec) *Cluster {
 	c := &Cluster{Mesh: mesh.New("docker", spec), runtime: r, spec: spec}
+	c.folders = &newFolders{known: make(map[folderKey]*tar.Header)}
 	c.life, c.end = context.WithCancel(context.Background())
 	for _, n := range c.Members() {
 		one := &node{Node: n, cluster: c, name: n.Name}
@@ -153,6 +157,9 @@ func (c *Cluster) Close(ctx context.Context) error {
 	c.Closing.Store(true)
 	defer c.end()
 	err := nodeset.Each(c.nodes, func(n *node) error { return n.remove(ctx) })
+	if err == nil && c.pool != nil {
+		c.pool.keep(c)
+	}
 	if c.spec.Program.Compose != nil && len(c.networks) > 0 { // else the run's name may be another one's
 		err = errors.Join(err, c.removeServices(ctx))
 	}

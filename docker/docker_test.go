@@ -100,7 +100,7 @@ func testSpec(t *testing.T, nodes int) (cluster.Spec, <-chan cluster.Incident) {
 }
 
 // startCluster starts a cluster, and closes it after the test.
-func startCluster(t *testing.T, r *Runtime, spec cluster.Spec) *Cluster {
+func startCluster(t *testing.T, r cluster.Runtime, spec cluster.Spec) *Cluster {
 	t.Helper()
 	started, err := r.Start(t.Context(), spec)
 	if err != nil {

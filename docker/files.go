@@ -11,6 +11,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/containerd/errdefs"
 
@@ -19,6 +20,7 @@ import (
 
 // place copies the program's files into a container that does not run.
 func (n *node) place(ctx context.Context, files map[string]string) error {
+	defer func() { n.placed = true }()
 	if len(files) == 0 {
 		return nil
 	}
@@ -85,9 +87,40 @@ func (n *node) folder(
 	return about, err
 }
 
-// about returns the tar header that the engine creates for a path. It is the first one in the
-// archive.
+// newFolders remembers the folders that new containers have. The engine starts a process and mounts
+// the container for each question, and gives the same answer for all nodes.
+type newFolders struct {
+	sync.Mutex
+	known map[folderKey]*tar.Header // nil: there is no such folder
+}
+
+type folderKey struct{ image, data, name string }
+
+// about returns the owner and mode of a path in the container.
 func (n *node) about(ctx context.Context, name string) (*tar.Header, error) {
+	c := n.cluster
+	if n.placed || c.project != nil {
+		return n.header(ctx, name)
+	}
+	c.folders.Lock()
+	defer c.folders.Unlock()
+	key := folderKey{c.images[""], c.data, name}
+	if _, asked := c.folders.known[key]; !asked {
+		about, err := n.header(ctx, name)
+		if err != nil && !errdefs.IsNotFound(err) {
+			return nil, err
+		}
+		c.folders.known[key] = about
+	}
+	if about := c.folders.known[key]; about != nil {
+		return about, nil
+	}
+	return nil, errdefs.ErrNotFound
+}
+
+// header returns the tar header that the engine creates for a path. It is the first one in the
+// archive.
+func (n *node) header(ctx context.Context, name string) (*tar.Header, error) {
 	packed, _, err := n.cluster.runtime.engine.CopyFromContainer(ctx, n.container, name)
 	if err != nil {
 		return nil, err

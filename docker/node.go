@@ -47,6 +47,7 @@ type node struct {
 	runs      atomic.Pointer[installed]
 	made      cluster.Setup // with which its container was created
 	unstarted bool          // docker compose has made its container, but not started it
+	placed    bool          // it has got its first files, so its folders may differ from those of the image
 	renewing  sync.Mutex    // held while container changes: see refit
 	former    []string      // its earlier containers
 }

@@ -36,6 +36,11 @@ var validRun = lazy.Regexp(`^[a-z0-9-]{1,40}$`)
 // Start implements cluster.Runtime. It first removes what dead runs left, so that runs that were
 // killed never use up the engine's networks.
 func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster, error) {
+	return r.start(ctx, spec, nil)
+}
+
+// start takes the holders from a pool, unless that is nil.
+func (r *Runtime) start(ctx context.Context, spec cluster.Spec, pool *Pool) (cluster.Cluster, error) {
 	if spec.Log == nil {
 		spec.Log = func(string, ...any) {}
 	}
@@ -48,19 +53,12 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 	if !validRun().MatchString(spec.Run) {
 		return nil, fmt.Errorf("docker: invalid run name %q: want 1 to 40 characters of a-z, 0-9 and -", spec.Run)
 	}
-	if _, err := r.Available(ctx); err != nil {
-		return nil, err
-	}
-	if spec.FaultyDisks {
-		if err := r.checkFUSE(ctx, fuseDevice); err != nil {
+	c := newCluster(r, spec)
+	if pool == nil || !pool.equip(ctx, c) {
+		if err := r.prepare(ctx, spec); err != nil {
 			return nil, err
 		}
 	}
-	pending.Next(ctx, "Docker to remove what dead runs have left")
-	if err := r.sweep(ctx, spec.Log); err != nil {
-		spec.Log("not all leftovers of dead runs could be removed: %v", err)
-	}
-	c := newCluster(r, spec)
 	var err error
 	for _, program := range spec.Programs() {
 		err = errors.Join(err, program.Check())
@@ -79,13 +77,51 @@ func (r *Runtime) Start(ctx context.Context, spec cluster.Spec) (cluster.Cluster
 		defer cancel()
 		return nil, errors.Join(fmt.Errorf("docker: start of run %s: %w", spec.Run, err), c.Close(undo))
 	}
+	c.pool = pool
 	return c, nil
+}
+
+// prepare makes sure that the engine can take a new network with its holders.
+func (r *Runtime) prepare(ctx context.Context, spec cluster.Spec) error {
+	if _, err := r.Available(ctx); err != nil {
+		return err
+	}
+	if spec.FaultyDisks {
+		if err := r.checkFUSE(ctx, fuseDevice); err != nil {
+			return err
+		}
+	}
+	pending.Next(ctx, "Docker to remove what dead runs have left")
+	if err := r.sweep(ctx, spec.Log); err != nil {
+		spec.Log("not all leftovers of dead runs could be removed: %v", err)
+	}
+	return nil
 }
 
 func (c *Cluster) bringUp(ctx context.Context) error {
 	if c.spec.Program.Compose != nil {
 		return c.composeUp(ctx)
 	}
+	provide := c.newHolders
+	if len(c.networks) > 0 {
+		provide = c.inheritedHolders
+	}
+	if err := provide(ctx); err != nil {
+		return err
+	}
+	if err := nodeset.Each(c.nodes, func(n *node) error { return c.createNode(ctx, n) }); err != nil {
+		return err
+	}
+	return c.allReady(ctx, func(n *node, ctx context.Context) error {
+		if err := n.start(ctx); err != nil {
+			return err
+		}
+		return n.awaitReady(ctx)
+	})
+}
+
+// newHolders prepares the images, and creates the network with its holders.
+func (c *Cluster) newHolders(ctx context.Context) error {
 	var holderImage string
 	err := mesh.Together(
 		func() (err error) { holderImage, err = c.runtime.holderImage(ctx, c.spec.Log); return err },
@@ -103,18 +139,7 @@ func (c *Cluster) bringUp(ctx context.Context) error {
 	for _, n := range c.nodes {
 		n.volume = c.name(n.name)
 	}
-	if err := c.startHolders(ctx, holderImage, c.usualHolder); err != nil {
-		return err
-	}
-	if err := nodeset.Each(c.nodes, func(n *node) error { return c.createNode(ctx, n) }); err != nil {
-		return err
-	}
-	return c.allReady(ctx, func(n *node, ctx context.Context) error {
-		if err := n.start(ctx); err != nil {
-			return err
-		}
-		return n.awaitReady(ctx)
-	})
+	return c.startHolders(ctx, holderImage, c.usualHolder)
 }
 
 // allReady calls ready for each node, and returns when every node is ready.
@@ -244,13 +269,18 @@ func (c *Cluster) startHolder(ctx context.Context, n *node, image string, h hold
 	if n.ProbePort, err = n.Agent.AwaitReady(ctx); err != nil {
 		return err
 	}
-	if c.spec.FaultyDisks {
+	go c.Watch(n.Node)
+	return n.useHolder(ctx, h)
+}
+
+// useHolder gets the node's disk and addresses from its holder.
+func (n *node) useHolder(ctx context.Context, h holderSetup) error {
+	if n.cluster.spec.FaultyDisks {
 		if err := n.mountDisk(ctx, h.volumes); err != nil {
 			return err
 		}
 	}
-	go c.Watch(n.Node)
-	return n.learnAddresses(ctx, main.network)
+	return n.learnAddresses(ctx, h.networks[0].network)
 }
 
 // boundedLog keeps what the engine stores of a container's output small; the run's own copy is

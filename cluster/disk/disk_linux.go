@@ -237,6 +237,14 @@ func (d *Disk) Close() error {
 	return nil
 }
 
+// Remove unmounts the disk and deletes its files.
+func (d *Disk) Remove() error {
+	if err := d.Close(); err != nil {
+		return err
+	}
+	return errors.Join(os.RemoveAll(d.live), os.RemoveAll(d.saved), os.RemoveAll(d.kept))
+}
+
 // loss is what a power loss destroys.
 type loss struct {
 	files  []string // the files whose content has changed since their last fsync

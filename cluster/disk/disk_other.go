@@ -32,4 +32,5 @@ func (*Disk) Test() (cluster.DiskTest, error)                   { return cluster
 func (*Disk) Trap(cluster.DiskTrap)                             {}
 func (*Disk) Held() cluster.DiskCall                            { return cluster.DiskCall{} }
 func (*Disk) Count() map[string]int                             { return nil }
+func (*Disk) Remove() error                                     { return nil }
 func (*Disk) Close() error                                      { return nil }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"schism/cluster/netagent"
@@ -30,8 +31,15 @@ type Input interface {
 
 // Conn is schism's end of the connection to the net agent of one node.
 type Conn struct {
-	input   Input
-	onEvent func(netagent.Message)
+	*stream
+	mesh *Mesh
+	node *Node
+}
+
+// stream is the connection itself. It can serve several clusters in turn: see Inherit.
+type stream struct {
+	input Input
+	owner atomic.Pointer[Conn]
 
 	writing sync.Mutex // held while a line is written
 
@@ -46,17 +54,13 @@ type Conn struct {
 
 // Attach talks to an agent. The function output copies what the agent writes, until its end.
 func (m *Mesh) Attach(n *Node, input Input, output func(stdout, stderr io.Writer) error) {
-	n.Agent = attach(input, output, func(said netagent.Message) { m.heard(n, said) })
-}
-
-func attach(input Input, output func(stdout, stderr io.Writer) error, onEvent func(netagent.Message)) *Conn {
-	a := &Conn{
+	a := &stream{
 		input:   input,
-		onEvent: onEvent,
 		waiting: make(map[int]chan netagent.Message),
 		ready:   make(chan netagent.Message, 1),
 		gone:    make(chan struct{}),
 	}
+	m.own(n, a)
 	lines, split := io.Pipe()
 	var complaints Tail
 	go func() { split.CloseWithError(output(split, &complaints)) }()
@@ -69,11 +73,24 @@ func attach(input Input, output func(stdout, stderr io.Writer) error, onEvent fu
 		close(a.gone)
 	}()
 	go a.beat()
-	return a
+}
+
+// Inherit takes over the agents and the addresses of a mesh with the same nodes. The agents then
+// report only to m, and take no more orders from the old mesh.
+func (m *Mesh) Inherit(old *Mesh) {
+	for i, n := range m.nodes {
+		*n = *old.nodes[i]
+		m.own(n, n.Agent.stream)
+	}
+}
+
+func (m *Mesh) own(n *Node, s *stream) {
+	n.Agent = &Conn{s, m, n}
+	s.owner.Store(n.Agent)
 }
 
 // read distributes messages until the stream ends.
-func (a *Conn) read(from io.Reader) error {
+func (a *stream) read(from io.Reader) error {
 	lines := bufio.NewScanner(from)
 	for lines.Scan() {
 		var m netagent.Message
@@ -84,7 +101,8 @@ func (a *Conn) read(from io.Reader) error {
 		case m.Event == netagent.Ready:
 			a.ready <- m
 		case m.Event != "":
-			a.onEvent(m)
+			owner := a.owner.Load()
+			owner.mesh.heard(owner.node, m)
 		default:
 			a.mu.Lock()
 			answer := a.waiting[m.ID]
@@ -121,7 +139,7 @@ func (a *Conn) AwaitReady(ctx context.Context) (port uint16, err error) {
 // beat tells the agent that schism is alive. It has its own goroutine, because a busy process is
 // not dead. But the agent cannot distinguish a process that is stopped for two seconds from a dead
 // one.
-func (a *Conn) beat() {
+func (a *stream) beat() {
 	for {
 		select {
 		case <-time.After(wait.Beat(netagent.Beat)):
@@ -134,7 +152,7 @@ func (a *Conn) beat() {
 	}
 }
 
-func (a *Conn) write(req netagent.Request) error {
+func (a *stream) write(req netagent.Request) error {
 	line, err := json.Marshal(req)
 	if err != nil {
 		return err
@@ -150,6 +168,9 @@ func (a *Conn) write(req netagent.Request) error {
 
 // Ask sends a request and waits for its answer.
 func (a *Conn) Ask(ctx context.Context, req netagent.Request) (netagent.Message, error) {
+	if a.owner.Load() != a {
+		return netagent.Message{}, errors.New("cannot reach the net agent: its cluster is closed")
+	}
 	answer := make(chan netagent.Message, 1)
 	a.mu.Lock()
 	a.lastID++
@@ -172,8 +193,14 @@ func (a *Conn) Ask(ctx context.Context, req netagent.Request) (netagent.Message,
 	}
 }
 
-// Close ends the agent's input: it undoes all faults.
-func (a *Conn) Close() error { return a.input.Close() }
+// Close ends the agent's input: it undoes all faults. It leaves alone an agent that another mesh
+// has inherited.
+func (a *Conn) Close() error {
+	if a.owner.Load() != a {
+		return nil
+	}
+	return a.input.Close()
+}
 
 // Tail keeps the end of what is written to it.
 type Tail struct {

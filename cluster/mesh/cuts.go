@@ -84,8 +84,8 @@ func (n *Node) around(to *Node) []netip.AddrPort {
 	return all
 }
 
-// Dropped returns how many packets the cuts of each link have dropped since the start. This shows
-// that a cut affected traffic. Links that were never cut are missing.
+// Dropped returns how many packets the cuts of each link have dropped since the agents started.
+// This shows that a cut affected traffic. Links that were never cut are missing.
 func (m *Mesh) Dropped(ctx context.Context) (map[cluster.Link]uint64, error) {
 	dropped, err := m.count(ctx, netagent.Request{Do: netagent.Count},
 		func(answer netagent.Message) map[netip.Addr]uint64 { return answer.Dropped })

@@ -145,10 +145,11 @@ func (m *Mesh) heard(n *Node, said netagent.Message) {
 
 // Watch reports an agent that exits before the cluster is closed. Either it lost the connection to
 // us and undid the faults, or its namespaces are gone, and with them the node.
-func (m *Mesh) Watch(n *Node) {
-	<-n.Agent.gone
-	if !m.Closing.Load() {
-		m.spec.Report(cluster.Incident{Node: n.Name, Kind: cluster.DeadMan,
-			What: fmt.Sprintf("%v: the faults on this node have been undone", n.Agent.cause)})
+func (*Mesh) Watch(n *Node) {
+	agent := n.Agent.stream
+	<-agent.gone
+	if owner := agent.owner.Load(); !owner.mesh.Closing.Load() {
+		owner.mesh.spec.Report(cluster.Incident{Node: owner.node.Name, Kind: cluster.DeadMan,
+			What: fmt.Sprintf("%v: the faults on this node have been undone", agent.cause)})
 	}
 }

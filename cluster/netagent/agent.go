@@ -63,6 +63,7 @@ type faultyDisk interface {
 	Trap(cluster.DiskTrap)
 	Held() cluster.DiskCall
 	Count() map[string]int
+	Remove() error
 }
 
 // wallClocks are a wallclock.Clocks.
@@ -234,6 +235,8 @@ func (a *agent) do(req Request) (answer Message, err error) {
 		answer.Processes = &seen
 	case MountDisk:
 		a.disk, err = a.mountDisk(req)
+	case Reset:
+		err = a.reset(req.Ports)
 	case SetClock:
 		err = a.setClocks(req.Clock)
 	case ReadClock:

@@ -87,6 +87,9 @@ const (
 	SetClock Action = "set-clock"
 	// ReadClock reads these clocks: Message.Clock.
 	ReadClock Action = "read-clock"
+	// Reset prepares the agent of a holder for another node: it undoes all faults, and deletes the
+	// disk. It fails if the old node has left a process, or if one of Request.Ports is not free.
+	Reset Action = "reset"
 )
 
 // Where the disk that can fail is in the agent's container.
@@ -106,6 +109,7 @@ type Request struct {
 	Nonce  string                    `json:"nonce,omitempty"`
 	Hold   bool                      `json:"hold,omitempty"`
 	During time.Duration             `json:"during_ns,omitempty"`
+	Ports  []int                     `json:"ports,omitempty"`
 
 	Folders    []string           `json:"folders,omitempty"`
 	From       string             `json:"from,omitempty"`

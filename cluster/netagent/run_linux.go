@@ -91,7 +91,7 @@ func open() (*agent, error) {
 }
 
 func mountDisk(req Request) (faultyDisk, error) {
-	if err := os.Mkdir(DiskPoint, 0o755); err != nil {
+	if err := os.MkdirAll(DiskPoint, 0o755); err != nil {
 		return nil, err
 	}
 	d, err := disk.Mount(DiskFolder, DiskPoint)

@@ -93,5 +93,6 @@
 // Starting containers often takes longer than a run, so consecutive runs share a cluster. The next
 // run gets a new one after an anomaly, a theme, or a fault that may have left something behind. If
 // a start takes ten seconds or more, a cluster keeps its job for its four runs, and up to four mild
-// kinds of faults share their first run.
+// kinds of faults share their first run. On Docker, a new cluster gets the network and the agents
+// of an old one from a docker.Pool.
 package hunt

@@ -14,6 +14,7 @@ import (
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/docker"
 	"schism/run"
 	"schism/run/hunt/internal/draw"
 	"schism/scenario"
@@ -94,6 +95,9 @@ func Run(ctx context.Context, state *State, on cluster.Runtime, o Options) error
 	// The heap of a hunt is small, and its runs make much garbage. The collector counts this
 	// memory, which nothing touches, and so runs far less often.
 	defer runtime.KeepAlive(make([]byte, 32<<20))
+	if engine, ok := on.(*docker.Runtime); ok && o.Run.Start == nil {
+		defer poolHolders(ctx, engine, &o)()
+	}
 	began := time.Now()
 	s, err := draw.Survey(state.base(on, o.Flat))
 	if err == nil && state.Runs == 0 {

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"schism/cluster"
+	"schism/docker"
 	"schism/history"
 	"schism/internal/logtime"
 	"schism/nemesis"
@@ -98,6 +99,19 @@ func (r *reuse) stopStamps() (err error) {
 		err, r.endStamps = r.endStamps(), nil
 	}
 	return err
+}
+
+// poolHolders starts the new clusters of a hunt in the networks of old ones, until end is called.
+func poolHolders(ctx context.Context, engine *docker.Runtime, o *Options) (end func()) {
+	pool := engine.NewPool()
+	o.Run.Start = func(ctx context.Context, _ cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+		return pool.Start(ctx, spec)
+	}
+	return func() {
+		if err := pool.Close(ctx); err != nil {
+			o.Say("! %v", err)
+		}
+	}
 }
 
 // needsNewCluster reports whether a scenario may need disks, spares, images or a control port that
