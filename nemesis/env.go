@@ -59,6 +59,8 @@ type Env struct {
 	Written func() bool
 	// Stalled reports whether it has served writes before that, but none since; nil: it never stalls.
 	Stalled func() bool
+	// SoleWriter returns the node that alone accepts writes, or "". It may be nil.
+	SoleWriter func() string
 	// Recovered says why a node is not back, or returns "". It may wait until its context ends. An
 	// error ends the wait. nil: a write is enough.
 	Recovered func(context.Context) (missing string, err error)

@@ -14,9 +14,10 @@ import (
 	"schism/history"
 )
 
-// GuessLeaders returns the Leadership of a system that does not say who leads. A leader talks to
-// all others, and they only to it, so the guess is the node with the most traffic. It only aims
-// faults: no check and no proof may rely on it.
+// GuessLeaders returns the Leadership of a system that does not say who leads. The guess is the
+// node that alone accepts writes, or else the one with the most traffic: in most systems, the
+// leader talks to all others, and they only to it. It only aims faults: no check and no proof may
+// rely on it.
 //
 // writers returns the nodes that have served a write which was sent after the last fault began or
 // ended, the fastest first.
@@ -44,10 +45,11 @@ func (g *guess) Leader(ctx context.Context) (string, error) {
 }
 
 func (g *guess) LastLeaders(ctx context.Context) (leader, former string, err error) {
-	for former == "" && err == nil {
-		leader, former, err = g.estimate(ctx)
+	for ; ; clock.Sleep(ctx, conditionPoll) {
+		if leader, former, err = g.estimate(ctx); former != "" || err != nil {
+			return leader, former, err
+		}
 	}
-	return leader, former, err
 }
 
 func (*guess) RegionLeader(context.Context) (string, error) {
@@ -72,6 +74,11 @@ func (g *guess) estimate(ctx context.Context) (leader, former string, err error)
 			missing = "no write has succeeded without " + g.leader
 			continue
 		}
+		if g.env.SoleWriter != nil {
+			if writer := g.env.SoleWriter(); isAble(writer) {
+				return g.choose(writer)
+			}
+		}
 		missing = "no majority of the nodes exchanges data"
 		sent, err := meter.Traffic(ctx, trafficWindow)
 		if err != nil && ctx.Err() == nil {
@@ -81,13 +88,17 @@ func (g *guess) estimate(ctx context.Context) (leader, former string, err error)
 			able = withoutCoordinators(g.env.Layout, able)
 		}
 		if leader := busiest(g.env.cuts.free(cluster.AllLinks(able)), sent, g.writers()); leader != "" {
-			if leader != g.leader {
-				g.leader, g.former = leader, g.leader
-			}
-			return g.leader, g.former, nil
+			return g.choose(leader)
 		}
 	}
 	return "", "", errors.New("cannot guess the leader: " + missing)
+}
+
+func (g *guess) choose(node string) (leader, former string, err error) {
+	if node != g.leader {
+		g.leader, g.former = node, g.leader
+	}
+	return g.leader, g.former, nil
 }
 
 // candidates returns the nodes with data that reach a majority. If none does, but the system still

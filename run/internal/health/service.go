@@ -50,6 +50,7 @@ type Service struct {
 	emptied bool                  // a dequeue has found a queue empty
 	// writers has the fastest write of each node that was sent after the last event of a fault.
 	writers map[string]time.Duration
+	turns   writerTurns
 	awaits  bool          // a step waits for a member to recover
 	behind  time.Duration // for how long after the last fault such a step has seen that member missing
 }
@@ -86,11 +87,14 @@ func (s *Service) Note(e history.Event) {
 	}
 	call := s.calls[e.Process]
 	delete(s.calls, e.Process)
+	k, ok := kindOf(call.F, call.Value), e.Kind == history.OK
+	if k == writes {
+		s.turns.note(call.Node, e)
+	}
 	answeredBy := e.Node
 	if s.Direct {
 		e.Node = call.Node
 	}
-	k, ok := kindOf(call.F, call.Value), e.Kind == history.OK
 	s.emptied = s.emptied || ok && call.F == history.Dequeue && history.IsNil(e.Value)
 	if k == writes && e.Kind != history.Fail {
 		s.sent[call.Key]++
