@@ -38,7 +38,7 @@ func (x Exit) Incident(node string) Incident {
 	i := Incident{Node: node, Kind: Exited, What: "exited unexpectedly, " + x.Status, Exit: x}
 	switch {
 	case words == "":
-	case x.Signal != 0:
+	case x.Signal != 0 && !logline.NamesFunction(words):
 		i.LastLine = words
 	default:
 		i.What += ": " + words
@@ -53,7 +53,7 @@ const mostOfLog = 1 << 20
 // crash matches the line before the stack traces of a Go program that crashed, the reason for the
 // end of an Erlang node, and the summary of AddressSanitizer, unless that only counts leaks.
 var crash = lazy.Regexp(`(?m)^(panic: |fatal error: |SIG[A-Z]+: |Kernel pid terminated |` +
-	`SUMMARY: AddressSanitizer: \D).*$`)
+	`init terminating in |SUMMARY: AddressSanitizer: \D).*$`)
 
 // rustPanic matches the place of a panic in Rust, and its message. Since Rust 1.73 that has a line
 // of its own. A program may outlive the panic of a thread, so it counts only near the end of a log.
@@ -99,6 +99,9 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 		return strings.ReplaceAll(string(lines), "\n", " ")
 	}
 	if line := logline.Abort(string(text[max(0, len(text)-afterDenial):])); line != "" { // a stack trace may follow
+		return line
+	}
+	if line := logline.CaughtSegfault(string(text)); line != "" {
 		return line
 	}
 	if all := causedBy().FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {

@@ -40,7 +40,7 @@ var (
 	// segfaultWords are those of a program that has used a wrong address or index. They leave out
 	// AddressSanitizer's reports of a bus error ("BUS") and of leaks ("12 byte(s) leaked").
 	segfaultWords = lazy.Regexp(`^(panic: runtime error|SIGSEGV: |SUMMARY: AddressSanitizer: [^B\d])|` +
-		`Segmentation fault`)
+		logline.Segfault)
 	// abortWords are those of a program that gives up on purpose.
 	abortWords = lazy.Regexp(`^(panic: |SIGABRT: )|panicked at|(?i:assertion\b.*\bfailed)`)
 	// settingWords name a mistake of the user. Many programs panic for that, too.
@@ -71,10 +71,10 @@ func (x Exit) Segfault() bool {
 // there by chance, unless it announces the end.
 func (x Exit) Reason() string {
 	switch {
-	case x.Signal == 0 || abortWords().MatchString(x.Words) || logline.Abort(x.Words) != "":
+	case x.Signal == 0, abortWords().MatchString(x.Words), logline.Abort(x.Words) != "", logline.NamesFunction(x.Words):
 		return x.Words
 	case syscall.Signal(x.Signal) == syscall.SIGSEGV:
-		return "Segmentation fault"
+		return logline.Segfault
 	}
 	return ""
 }

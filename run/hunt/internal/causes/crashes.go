@@ -16,7 +16,8 @@ var (
 	// Quoted text after a space is a value. In a line of JSON, it follows a colon.
 	values    = lazy.Regexp(` "[^"]*"| '[^']*'|[\w.-]*[\d/][\w./-]*`)
 	plainWord = lazy.Regexp(`[A-Za-z]{3,}`)
-	// Any bug can end like this. A wrong index also fails in other words at each place that uses it.
+	// Any bug can end like this. A wrong index or pointer also fails in other words at each place
+	// that uses it.
 	vague      = lazy.Regexp(`runtime error|NullPointer|Segmentation fault`)
 	outOfRange = lazy.Regexp(`(?i)out( |of)(range|bounds)`)
 )
@@ -36,7 +37,9 @@ func crashReasons(lastWords []string) (reasons []string) {
 	for _, line := range lastWords {
 		line, _, _ = strings.Cut(line, "; ")
 		words := plainWord().FindAllString(values().ReplaceAllString(line, " "), -1)
-		if logline.Abort(line) != "" { // it may begin with the long signature of a function
+		if logline.NamesFunction(line) {
+			reasons = append(reasons, line)
+		} else if logline.Abort(line) != "" { // it may begin with the long signature of a function
 			reasons = append(reasons, strings.Join(words, " "))
 		} else if complaint().MatchString(line) {
 			reasons = append(reasons, strings.Join(words[:min(len(words), enough)], " "))
@@ -54,10 +57,11 @@ func SameCrash(a, b []string) (same, sure bool) {
 	sure = len(ours) > 0 && len(theirs) > 0
 	for _, one := range ours {
 		for _, other := range theirs {
-			if one == other && !vague().MatchString(one) {
+			if one == other && (logline.NamesFunction(one) || !vague().MatchString(one)) {
 				return true, true
 			}
-			if one == other || outOfRange().MatchString(one) && outOfRange().MatchString(other) {
+			if one == other || outOfRange().MatchString(one) && outOfRange().MatchString(other) ||
+				strings.HasPrefix(one, logline.Segfault) && strings.HasPrefix(other, logline.Segfault) {
 				same, sure = true, false
 			}
 		}
