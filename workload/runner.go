@@ -63,6 +63,7 @@ type Runner struct {
 	seats       []seat        // that Open has connected
 	written     []chan string // for each watcher, the last written key, unless it has read that
 	lastWritten string
+	turns       watchTurns
 
 	mu      sync.Mutex // guards Generator, random and gaps
 	random  *rand.Rand
@@ -282,7 +283,7 @@ func (r *Runner) operation(at *connection, p history.Process, op Op) (Answer, er
 	}
 	r.mu.Lock()
 	r.Generator.Done(op, a)
-	r.noteWrite(op, a)
+	r.noteWrite(at.node, op, a)
 	r.gaps.note(at.node, op, a, time.Since(began))
 	r.mu.Unlock()
 	return a, nil

@@ -1,7 +1,9 @@
 package workload
 
 import (
+	"cmp"
 	"context"
+	"math/rand/v2"
 	"time"
 
 	"schism/clock"
@@ -16,11 +18,51 @@ const watchPause = 25 * time.Millisecond
 //
 // A leader that is cut off answers no write. So after a few operations all its other clients wait,
 // and none of them would see the stale value that it serves before it steps down.
-func (r *Runner) watches(i int) bool {
+func (r *Runner) watches(i int) bool { return r.Watch != nil && i < len(r.watched()) }
+
+// watched returns the node of each watcher.
+func (r *Runner) watched() []string {
 	if len(r.Readers) > 0 {
-		return r.Watch != nil && i < len(r.Readers)
+		return r.Readers
 	}
-	return r.Watch != nil && i < len(r.Nodes)
+	return r.Nodes
+}
+
+// watchTurns lets the watchers of nodes that keep serving writes take turns. Such a node is seldom
+// stale, and a read of each write at each node would be most of the load.
+type watchTurns struct {
+	inRow  map[string]int // the writes that each node has served since its last failure, or an outage
+	served time.Time      // when a node last served one
+}
+
+func (w *watchTurns) note(node string, served bool) {
+	const outage = 150 * time.Millisecond // few elections are shorter
+	if time.Since(w.served) > outage {
+		w.inRow = make(map[string]int)
+	}
+	if served {
+		w.inRow[node]++
+		w.served = time.Now()
+	} else {
+		w.inRow[node] = 0
+	}
+}
+
+// next returns the watchers that read the next write.
+func (w *watchTurns) next(nodes []string) (due []int) {
+	const enough = 3 // writes in a row
+	var steady []int
+	for i, node := range nodes {
+		if w.inRow[node] >= enough {
+			steady = append(steady, i)
+		} else {
+			due = append(due, i)
+		}
+	}
+	if len(steady) > 0 { // a fixed order could always meet the node that has served the write
+		due = append(due, steady[rand.N(len(steady))])
+	}
+	return due
 }
 
 // nextWatch waits for a write that watcher i has not read, and returns the read.
@@ -39,10 +81,11 @@ func (r *Runner) nextWatch(ctx context.Context, i int, s seat) (op Op, ok bool) 
 // noteWrite gives the watchers the key of the last acknowledged write, in place of an older one.
 // They also read it again when a write fails. So they meet a node in the moment in which it begins
 // to serve, after an election or a restart. The caller holds the lock.
-func (r *Runner) noteWrite(op Op, a Answer) {
+func (r *Runner) noteWrite(node string, op Op, a Answer) {
 	if r.Watch == nil || !history.Changes(op.F, op.Value) {
 		return
 	}
+	r.turns.note(cmp.Or(a.Node, node), history.Served(a.Kind, a.Error))
 	if a.Kind == history.OK {
 		for _, key := range writtenKeys(op) {
 			r.lastWritten = key
@@ -50,7 +93,8 @@ func (r *Runner) noteWrite(op Op, a Answer) {
 	} else if r.lastWritten == "" {
 		return
 	}
-	for _, watcher := range r.written {
+	for _, i := range r.turns.next(r.watched()) {
+		watcher := r.written[i]
 		select {
 		case <-watcher:
 		default:

@@ -74,3 +74,31 @@ func TestWatchers_WhileWritesFail(t *testing.T) {
 		}
 	})
 }
+
+// Healthy nodes share the reads. After a short election, all read the first write.
+func TestWatchers_TakeTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes := []string{"n1", "n2", "n3"}
+		var w watchTurns
+		write := func(after time.Duration, node string, served bool) []int {
+			time.Sleep(after)
+			w.note(node, served)
+			return w.next(nodes)
+		}
+		reads := make([]int, len(nodes))
+		for i := range 300 {
+			for _, watcher := range write(40*time.Millisecond, nodes[i%3], true) {
+				reads[watcher]++
+			}
+		}
+		if slices.Min(reads) < 50 || reads[0]+reads[1]+reads[2] > 320 {
+			t.Errorf("300 writes were read %v times", reads)
+		}
+		if due := write(0, "n3", false); len(due) != 2 || !slices.Contains(due, 2) {
+			t.Errorf("after a failure at n3, the watchers %v read", due)
+		}
+		if due := write(200*time.Millisecond, "n2", true); len(due) != 3 {
+			t.Errorf("after an election, the watchers %v read", due)
+		}
+	})
+}
