@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -126,9 +127,12 @@ func (s *shiftClocks) Bites(ctx context.Context, e *Env) (holds bool, seen strin
 	return holds, seen, err
 }
 
-// Gone does not measure nodes that another fault keeps down, and clocks that another fault changes.
+// Gone does not measure nodes that are down or have exited, and clocks that another fault changes.
 func (s *shiftClocks) Gone(ctx context.Context, e *Env) (bool, string, error) {
-	up := e.skewed.free(e.mustRun(s.nodes))
+	up := slices.DeleteFunc(e.skewed.free(e.mustRun(s.nodes)), func(node string) bool {
+		state, err := e.Cluster.State(ctx, node)
+		return err == nil && state == cluster.Stopped
+	})
 	if len(up) == 0 {
 		return true, "no clock to measure", nil
 	}

@@ -64,9 +64,9 @@ func excuseExit(h *history.History, x history.Exit) string {
 		if recent {
 			harmed = append(harmed, effects[history.Crashed]...)
 		}
-		if recent && !startedAfter(h, x, f) {
+		if recent && !startedAfter(h, x, f) && !exitedAgain(h, x, f) {
 			harmed = append(harmed, effects[history.ClockWrong]...)
-			if !x.Segfault() && !exitedAgain(h, x, f) {
+			if !x.Segfault() {
 				harmed = append(harmed, effects[history.DiskSlow]...)
 			}
 		}

@@ -89,10 +89,12 @@ func TestExits_SlowDisk(t *testing.T) {
 			t.Errorf("started after %d s: %v, want %v", start, got, want)
 		}
 	}
-	h := &history.History{Exits: []history.Exit{{Node: "n2", At: time.Second}, {Node: "n2", At: 4 * time.Second}},
-		Faults: []history.FaultLife{fault(history.DiskSlow, 2*time.Second)}}
-	if got := (Exits{}).Check(t.Context(), h).Verdict; got != checker.Invalid {
-		t.Errorf("it exits again when the end of the run starts it: %v", got)
+	for _, effect := range []history.Effect{history.DiskSlow, history.ClockWrong} {
+		h := &history.History{Exits: []history.Exit{{Node: "n2", At: time.Second}, {Node: "n2", At: 4 * time.Second}},
+			Faults: []history.FaultLife{fault(effect, 2*time.Second)}}
+		if got := (Exits{}).Check(t.Context(), h).Verdict; got != checker.Invalid {
+			t.Errorf("%s: it exits again when the end of the run starts it: %v", effect, got)
+		}
 	}
 }
 
