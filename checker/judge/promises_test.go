@@ -140,6 +140,17 @@ func TestFile_Eventual(t *testing.T) {
 	}
 }
 
+// The order of a set means nothing, so the message names an element.
+func TestFile_EventualSetsDiffer(t *testing.T) {
+	text := "0 invoke add 1\n0 ok add 1\n0 invoke add 2\n0 ok add 2\n1 invoke add 3\n1 info add 3\n" +
+		"0 invoke read nil :final? true\n0 ok read [2,1,3] :final? true\n" +
+		"2 invoke read nil :final? true\n2 ok read [1,2] :final? true\n"
+	r, err := judgeText(t, edn(text), Options{Model: "set", Checks: []string{Eventual}})
+	if err != nil || len(r.Anomalies) != 1 || !strings.Contains(r.Anomalies[0].Message, "showed the element 3, but") {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
+
 // Each case is a history of Jepsen, and a part of its anomalies, verdict, sentences or error.
 func TestFile_Kinds(t *testing.T) {
 	do := func(f, asked, answer string) string {

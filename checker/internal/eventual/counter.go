@@ -171,3 +171,7 @@ func (c *counter) check(read *history.Operation, found *engine.Findings) error {
 		func() string { return returned(read) + ", although " + despite }, read, example)
 	return nil
 }
+
+func (*counter) difference(a, b *history.Operation) string {
+	return fmt.Sprintf("%s, but %s returned %s", returned(a), engine.ShowAt(b), checker.ShowValue(b.Output))
+}

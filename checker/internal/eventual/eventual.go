@@ -32,6 +32,8 @@ type object interface {
 	check(read *history.Operation, found *engine.Findings) error
 	// value returns what a read showed, in a unique spelling.
 	value(read *history.Operation) string
+	// difference describes two final reads that differ.
+	difference(a, b *history.Operation) string
 	// grows reports whether adds without an answer can lead from one final read to the other.
 	grows(from, to *history.Operation) (bool, error)
 }
@@ -124,9 +126,7 @@ func compare(state object, reads []finalRead, found *engine.Findings) error {
 			}
 			found.Add(checker.Diverged, "at the end all reads show the same, unless an add without an answer takes effect "+
 				"between them.", func() string {
-				here, there := checker.ShowApart(b.Output, a.Output)
-				return fmt.Sprintf("at the end %s returned %s, but %s returned %s", engine.ShowAt(b.Operation), here,
-					engine.ShowAt(a.Operation), there)
+				return state.difference(b.Operation, a.Operation)
 			}, b.Operation, a.Operation, b.since)
 			return nil
 		}
@@ -166,6 +166,17 @@ func elementsOf(read *history.Operation) map[string]bool {
 
 func (*set) value(read *history.Operation) string {
 	return fmt.Sprintf("%q", slices.Sorted(maps.Keys(elementsOf(read))))
+}
+
+func (s *set) difference(a, b *history.Operation) string {
+	other := elementsOf(b)
+	for _, element := range slices.Sorted(maps.Keys(elementsOf(a))) {
+		if !other[element] {
+			return fmt.Sprintf("at the end %s showed the element %s, but %s did not", engine.ShowAt(a),
+				checker.ShowValue(history.Value(element)), engine.ShowAt(b))
+		}
+	}
+	return s.difference(b, a)
 }
 
 func (s *set) grows(from, to *history.Operation) (bool, error) {
