@@ -76,6 +76,20 @@ func writeAt(at time.Duration) history.Operation {
 	return history.Operation{F: history.Write, Outcome: history.OK, CallTime: at, ReturnTime: at}
 }
 
+// A primary that stalls while a replica is down has not failed over.
+func TestLeadership_WrongGuess(t *testing.T) {
+	for outcome, timed := range map[history.Kind]bool{history.OK: true, history.Fail: false} {
+		before := history.Operation{F: history.Write, Node: "n2", Outcome: outcome}
+		h := struckRun("kill", 5*time.Second, before, before, before, writeAt(4*time.Second))
+		h.Faults[0].Start = time.Second
+		h.Faults[0].Events = []history.Fault{{Targets: map[string][]string{"leader": {"n2"}}}}
+		var l leadership
+		if said := l.learn(h, false); l.Known != timed {
+			t.Errorf("the writes at the struck node were %s: %s", outcome, said)
+		}
+	}
+}
+
 // A lease of 30 s outlasts the kill, but not the cut. Either run can end first.
 func TestLeadership_SlowFailover(t *testing.T) {
 	const lease = 30 * time.Second

@@ -32,6 +32,9 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 	var gaps []time.Duration
 	faults := h.Struck()
 	for _, f := range faults {
+		if struckFollower(h, f) {
+			continue
+		}
 		if gap, over := writeGap(h, f); over {
 			gaps = append(gaps, gap)
 		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover {
@@ -99,6 +102,23 @@ func forwards(h *history.History) bool {
 		}
 	}
 	return refused <= last/10
+}
+
+// struckFollower reports whether a wrong guess has aimed a fault at a node that had refused all
+// writes. A gap in the writes is then no failover.
+func struckFollower(h *history.History, f history.FaultLife) bool {
+	const enough = 3
+	refused, leader := 0, f.Resolved().Targets[string(nemesis.Leader)]
+	for op := range h.Writes() {
+		if op.CallTime >= f.Start || !slices.Contains(leader, op.Node) {
+			continue
+		}
+		if op.Outcome != history.Fail || history.Served(op.Outcome, op.Error) {
+			return false
+		}
+		refused++
+	}
+	return refused >= enough
 }
 
 // writeGap returns the longest time without a write during a fault of the leader. over is false if

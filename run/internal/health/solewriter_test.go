@@ -9,11 +9,12 @@ import (
 )
 
 func TestSoleWriter(t *testing.T) {
-	// A write succeeds at a node (1), is refused there (1-), or is sent on (2>1). A fault comes later.
+	// A write succeeds at a node (1), is refused (1-), has no answer (1?), or is sent on (2>1).
 	for writes, want := range map[string]string{
 		"1 2- 1 3- 1":                        "1",
 		"2>1 1 3>1":                          "1",
 		strings.Repeat("1 2- ", 12) + "1- 2": "2",
+		"1 2- 1?":                            "1",
 		"1 1 1 1":                            "",
 		"1 2 3- 1 2 3 1 1 1":                 "",
 		"1 2- 1 1 1-":                        "",
@@ -28,6 +29,8 @@ func TestSoleWriter(t *testing.T) {
 			answer := history.Event{Kind: history.OK, F: history.Write, Node: write[len(write)-1:]}
 			if answer.Node == "-" {
 				answer.Kind, answer.Node, answer.Error = history.Fail, write[:1], "read-only"
+			} else if answer.Node == "?" {
+				answer.Kind, answer.Node = history.Info, write[:1]
 			}
 			s.Note(history.Event{Kind: history.Invoke, F: history.Write, Node: write[:1]})
 			s.Note(answer)
