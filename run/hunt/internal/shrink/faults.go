@@ -12,17 +12,18 @@ import (
 	"schism/run/hunt/internal/causes"
 )
 
-// FewerFaults returns changes that remove faults, the boldest first: all of them, all episodes but
-// the suspect, halves of the episodes, and then single faults. The features of the workload for
-// which free is true come last.
+// FewerFaults returns changes that remove faults, the boldest first: all episodes but the suspect,
+// halves of the episodes, and then single faults. Few anomalies need no fault at all, so that is
+// tried late, when its runs are short and may count for the control. The features of the workload
+// for which free is true come last.
 func (c *Candidate) FewerFaults(free func(path string) bool) iter.Seq[Change] {
 	return c.changes(func(d *draft) []edit {
-		edits := slices.Concat(d.withoutAll(), d.onlyRecipe(), d.onlyEpisode())
+		edits := slices.Concat(d.onlyRecipe(), d.onlyEpisode())
 		for _, some := range halves(d.episodes())[1:] {
 			edits = append(edits, d.without(slices.Concat(some...)...))
 		}
 		features := d.resets(func(path string) bool { return causes.IsFeature(path) && free(path) })
-		return slices.Concat(edits, d.withoutEach(), d.withoutMoments(), d.milderFaults(), features)
+		return slices.Concat(edits, d.withoutEach(), d.withoutAll(), d.withoutMoments(), d.milderFaults(), features)
 	})
 }
 

@@ -44,7 +44,6 @@ nemesis:
 	}
 	const second = "partition leader, until leader changed, kill nodes of b1, end b1"
 	want := []string{
-		"",
 		"2s, power-loss all, 3s",
 		"1s, " + second + ", 2s, power-loss all, 3s",
 		"pause one, 3s",
@@ -52,6 +51,7 @@ nemesis:
 		"pause one, 1s, " + second + ", 3s",
 		"pause one, 1s, kill leader, 2s, power-loss all, 3s",
 		"pause one, 1s, partition leader, until leader changed, 2s, power-loss all, 3s",
+		"",
 		"pause one, 1s, " + second + ", 2s, kill all, 3s",
 	}
 	if !slices.Equal(got, want) {
@@ -143,7 +143,7 @@ func TestFewerFaults_Names(t *testing.T) {
 	for c := range now.FewerFaults(never) {
 		got = append(got, fmt.Sprint(c.Scenario.Nemesis))
 	}
-	want := []string{"[]", "[at 1s power-loss: n1, name: a-11, for 1s]",
+	want := []string{"[at 1s power-loss: n1, name: a-11, for 1s]", "[]",
 		"[at 1s kill: n1, name: a-1, for 1s, then power-loss: n1, name: a-11, for 1s]",
 		"[at 1s power-loss: n1, name: a-1, for 1s, then kill: n1, name: a-11, for 1s]"}
 	if !slices.Equal(got, want) {
