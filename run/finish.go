@@ -42,7 +42,7 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		Kind: r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Reused: r.o.Round > 0,
 		Dial: r.clients.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.clients.size, Lists: r.lists(),
 		Eventual: slices.Contains(r.s.Checks, judge.Eventual), Clients: r.s.Workload.Clients / len(r.s.Nodes()),
-		Complete: r.complete(ctx),
+		Complete: r.complete(ctx), Lag: r.o.Hunt.Lag,
 	}
 	if err = last.Read(ctx, process); err == nil {
 		last.ReadLists(ctx)
@@ -70,7 +70,7 @@ func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFun
 	if r.o.StopAt != "" && r.journal.halted.Load() {
 		return context.WithTimeout(ctx, min(r.o.GiveUp, 3*time.Second+2*r.bounds.startup))
 	}
-	if r.o.Hunt.Guess {
+	if r.o.Hunt.Guess || r.o.StopAt != "" && r.journal.env.Load().Stalled() {
 		return context.WithTimeout(ctx, max(r.o.GiveUp-r.health.Overdue(), min(r.o.GiveUp, 3*time.Second)))
 	}
 	return context.WithTimeout(ctx, r.o.GiveUp)

@@ -61,8 +61,8 @@ type Options struct {
 	// ignore it.
 	StopAt string
 	// GiveUp interrupts the last reads after this time, and likewise the wait for a system that
-	// does not serve. Such a run is not valid, but does not prove that the system is stuck. Runs in
-	// Kubernetes ignore it.
+	// does not serve. Such a run is not valid, but does not prove that the system is stuck. With
+	// StopAt, the time without a write since the last fault counts too. Runs in Kubernetes ignore it.
 	GiveUp time.Duration
 	// Finishing is called when the clients have stopped, or the system is not back. Another run can
 	// then start while this one only waits. The run calls done when the wait is over.

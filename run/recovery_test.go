@@ -55,6 +55,7 @@ func TestRun_Recovery(t *testing.T) {
 		then   func(*memory.Cluster) error
 		share  float64 // of a processor; 0: all of it
 		giveUp time.Duration
+		stopAt string
 		want   checker.Verdict
 		why    string
 		end    time.Duration // at the latest; 0: any time
@@ -72,6 +73,9 @@ func TestRun_Recovery(t *testing.T) {
 			set: []string{plain, asked, defects("wedged"), "workload.duration=50s", "workload.rate=5/s"}},
 		"writes are refused, and the run gives up": {set: []string{plain, asked, defects("wedged")}, giveUp: time.Second,
 			want: checker.Unknown, why: "still does not serve", end: 6 * time.Second},
+		"the run looks for another anomaly": {giveUp: 20 * time.Second, stopAt: checker.LostWrite,
+			set:  []string{plain, asked, defects("wedged"), "workload.duration=25s", "workload.rate=5/s"},
+			want: checker.Unknown, why: "still does not serve", end: 32 * time.Second},
 		"a node hangs, and the run gives up": {set: []string{plain, asked}, then: hang("n3"), giveUp: time.Second,
 			want: checker.Unknown, why: "still does not serve", end: 15 * time.Second},
 		"no need to give up": {set: []string{plain, asked}, giveUp: time.Second, want: checker.Valid, end: 4 * time.Second},
@@ -148,7 +152,7 @@ func TestRun_Recovery(t *testing.T) {
 				processorShare = func(*machine.Meter) float64 { return c.share }
 			}
 			o := inMemory(t)
-			o.GiveUp = c.giveUp
+			o.GiveUp, o.StopAt = c.giveUp, c.stopAt
 			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { return healing{m, c.then} })
 			s := cutLeader(t, append([]string{"cluster.nodes=3", "workload.clients=6",
 				"nemesis=[{at: 1s, for: 1s, partition: [n1, rest]}]"}, c.set...)...)

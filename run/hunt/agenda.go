@@ -83,7 +83,7 @@ func (s *State) outranked(f *Finding) bool {
 // urgent reports whether a finding is not ready, but has a chance to become so in this hunt.
 func (s *State) urgent(f *Finding) bool {
 	const atOnce = 4 // runs, at best
-	if f.stuck() && f.Stage <= counting && !s.lasts(stuckProof) {
+	if f.slow() && f.Stage <= counting && !s.lasts(stuckProof) {
 		return false
 	}
 	return f.shrinkable() && !s.postponed(f) && s.lasts(s.left(f)/atOnce)
@@ -138,11 +138,11 @@ func (s *State) left(f *Finding) time.Duration {
 	if share == 0 { // what few runs have shown may need many attempts to come back
 		runs, share = runs+confirm, min(2.0/3, float64(1+len(f.Runs))/float64(3+f.Missed))
 	}
-	if first := s.Seen[f.Runs[0]]; f.stuck() && first != nil { // only its count waits for the proof
+	if first := s.Seen[f.Runs[0]]; f.slow() && first != nil { // only its count waits for the proof
 		took = min(took, first.Took+s.Learned.Startup)
 	}
 	left := time.Duration(float64(max(took, time.Second)) * float64(runs) / share)
-	if f.stuck() && f.Stage < counting {
+	if f.slow() && f.Stage < counting {
 		left += stuckProof
 	}
 	return left

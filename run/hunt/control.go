@@ -26,9 +26,9 @@ func controlRuns(failed, of int) int {
 	return 0
 }
 
-// awaitsControl reports whether only the control is missing for a finding to be ready. A stuck
-// system needs its count first.
-func (f *Finding) awaitsControl() bool { return !f.Ready && f.Stage > shrinkingFaults && !f.stuck() }
+// awaitsControl reports whether only the control is missing for a finding to be ready. A slow
+// one needs its count first.
+func (f *Finding) awaitsControl() bool { return !f.Ready && f.Stage > shrinkingFaults && !f.slow() }
 
 // control gives a finding its control, which makes it ready. After the count, it tests the control
 // again if that needs more runs. This ends the examination.
@@ -86,7 +86,7 @@ func (e *examiner) findControl(
 	for _, c := range e.controls(f, now) {
 		e.locked(func() { // such runs are not valid, so they cannot make a control
 			e.ends.anomaly = f.Anomalies[0]
-			if f.stuck() {
+			if f.slow() {
 				e.ends.giveUp = 3 * e.state.Learned.usualRecovery(c.Scenario)
 			}
 			shrink.Fit(c.Scenario, e.state.Learned.Startup)

@@ -12,10 +12,10 @@ import (
 // counted again.
 func (e *examiner) count(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	runs := lastCheck
-	if f.stuck() {
+	if f.slow() {
 		runs = stuckCheck
 	}
-	always := func(t tally) bool { return t.found == t.runs && f.Failed == f.Of && f.Of < runs && !f.stuck() }
+	always := func(t tally) bool { return t.found == t.runs && f.Failed == f.Of && f.Of < runs && !f.slow() }
 	e.ends.apart = "count"
 	t, err := e.repeat(ctx, f, now.Scenario, "how often its smallest scenario fails", func(t tally) int {
 		switch {
@@ -44,7 +44,7 @@ func (e *examiner) count(ctx context.Context, f *Finding, now *shrink.Candidate)
 		e.o.Say("%s: %d of %d runs of %s find it", f.Name, f.Failed, f.Of, e.file(f))
 		f.Stage = controlling
 	})
-	if err != nil || 2*t.found > t.runs || f.stuck() { // its second count would take minutes
+	if err != nil || 2*t.found > t.runs || f.slow() { // its second count would take minutes
 		return err
 	}
 	for c := range now.InRounds(t.shortest) {

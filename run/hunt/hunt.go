@@ -165,6 +165,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		})
 	} else {
 		o.StopAt, o.GiveUp, o.Hunt.Guess = on.ends.anomaly, on.ends.giveUp, on.ends.guess
+		o.Hunt.Lag = on.ends.lag
 	}
 	outcome, err := run.Run(ctx, s, o)
 	if err != nil {

@@ -75,7 +75,7 @@ type series struct {
 // tallyOf returns the runs of a scenario so far.
 func (e *examiner) tallyOf(f *Finding, s *scenario.Scenario) (*tally, error) {
 	text, err := shrink.Identity(s)
-	key := series{text, e.ends.apart, e.ends.guess}
+	key := series{text, e.ends.apart, e.ends.guess || e.ends.lag > 0}
 	if f.tallies == nil {
 		f.tallies = make(map[series]*tally)
 	}
@@ -104,6 +104,7 @@ type shortcuts struct {
 	limit   time.Duration // of a whole run
 	giveUp  time.Duration // see run.Options
 	guess   bool          // a run that gives up counts as one that is stuck
+	lag     time.Duration // see hooks.Hunt; the verdict then proves nothing
 	apart   string        // names runs that do not count with the earlier ones of their scenario
 }
 
@@ -128,7 +129,7 @@ func (e *examiner) repeat(
 	}
 	e.locked(func() {
 		f.doing, e.since, t.wanted, t.lastWords = why, time.Now(), f.Anomalies[0], f.LastWords
-		if patience := e.state.patience(f); !f.stuck() && patience > 0 { // another bug may leave the system stuck
+		if patience := e.state.patience(f); !f.slow() && patience > 0 { // another bug may leave the system stuck
 			e.ends.giveUp = max(patience, 5*e.state.Learned.usualRecovery(s))
 		}
 	})
@@ -204,10 +205,10 @@ func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir string) tr
 // note counts a repetition. It keeps the directory of the last one that proves the anomaly.
 func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	t.runs++
-	old := *t
+	old, hasty := *t, e.ends.lag > 0
 	switch {
 	case one.result == nil:
-	case e.ends.guess && seemsStuck(one.result):
+	case e.ends.guess && seemsStuck(one.result), hasty && slices.Contains(e.state.news(one.result), t.wanted):
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
 	case t.add(one.result, e.state.news(one.result)):
 		t.longest = max(t.longest, one.took)
@@ -225,7 +226,7 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	if t.found == old.found && f.Share == 0 {
 		e.locked(func() { f.Missed++ })
 	}
-	if e.surprises(one.result) {
+	if !hasty && e.surprises(one.result) {
 		return e.addRun(one.dir, one.result)
 	}
 	return os.RemoveAll(one.dir)
@@ -241,6 +242,9 @@ func (e *examiner) sample(
 		if f.stuck() {
 			e.ends.giveUp, e.ends.guess = e.state.Learned.usualRecovery(c.Scenario), true
 			shrink.Hurry(c.Scenario, e.ends.giveUp)
+		} else if f.Lags {
+			e.ends.lag = e.state.Learned.usualRecovery(c.Scenario)
+			e.ends.giveUp = 5 * e.ends.lag
 		}
 		shrink.Fit(c.Scenario, e.state.Learned.Startup)
 	})

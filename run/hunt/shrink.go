@@ -90,17 +90,20 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 	return nil
 }
 
-// endStage ends a stage of shrinking, after which the scenario has these traits. A stuck system
-// keeps its settings: a smaller scenario would need minutes for another proof. It needs no files,
-// because the error that it repeats already sets it apart.
+// endStage ends a stage of shrinking, after which the scenario has these traits. A slow finding
+// keeps its settings: a smaller scenario would need minutes for another proof. A stuck system needs
+// no files, because the error that it repeats already sets it apart.
 func (f *Finding) endStage(has []string) {
 	f.Needs = has
 	if f.Stage == shrinkingFaults {
 		f.Needs = causes.WithoutOptions(has)
 	}
 	f.Stage, f.Shows, f.Rejected = f.Stage+1, union(f.Shows, f.Anomalies[:1]), nil
+	if f.slow() {
+		f.Stage = counting
+	}
 	if f.stuck() {
-		f.Stage, f.Needs = counting, causes.WithoutFiles(f.Needs)
+		f.Needs = causes.WithoutFiles(f.Needs)
 	}
 }
 

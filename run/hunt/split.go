@@ -67,7 +67,7 @@ func (e *examiner) testOthers(ctx context.Context, f *Finding) error {
 
 // untested returns the faults of a run that a known finding does not need, if one of them is new.
 func (f *Finding) untested(seen *sighting) []string {
-	if f.Known == "" || seen == nil || f.stuck() || !slices.Contains(seen.Anomalies, f.Anomalies[0]) {
+	if f.Known == "" || seen == nil || f.slow() || !slices.Contains(seen.Anomalies, f.Anomalies[0]) {
 		return nil
 	}
 	others := besides(causes.Strongest(seen.until(f.Anomalies[0])), f.Needs)
@@ -90,7 +90,7 @@ func (fs findings) mixedRun(f *Finding, needs []string) *shrink.Candidate {
 	anomaly := f.Anomalies[0]
 	for _, n := range f.Runs {
 		seen := fs.state.Seen[n]
-		if seen == nil || !slices.Contains(seen.Anomalies, anomaly) || seen.Took > longest || f.stuck() {
+		if seen == nil || !slices.Contains(seen.Anomalies, anomaly) || seen.Took > longest || f.slow() {
 			continue
 		}
 		rest := besides(seen.until(anomaly), needs)

@@ -76,6 +76,8 @@ type Finding struct {
 	Runs      []int             `json:"runs"`             // that found it; its scenario comes from the first
 	// Again counts the runs that ended early, because their system seemed stuck in the same way.
 	Again int `json:"again,omitempty"`
+	// Lags is true if its first run waited long for replicas before it called their writes lost.
+	Lags bool `json:"lags,omitempty"`
 	// LastWords are those of the nodes that crashed, if one of its anomalies is a crash.
 	LastWords []string `json:"last_words,omitempty"`
 	// Suspect names the fault that its proof points to. If its scenario lacks it, the last one is.

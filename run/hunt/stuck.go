@@ -17,6 +17,7 @@ import (
 // A run needs minutes to prove that a system does not come back, and shrinking needs dozens of
 // runs. So these wait only as long as a recovery usually takes, and then count the system as stuck.
 // That proves nothing: only whole runs give a finding its count, its report and its control.
+// The same holds for a loss in a system whose reads may lag, which waits as long for its replicas.
 
 // stuckCheck is how often the smallest scenario of such a finding runs. On a busy machine, each of
 // these runs holds its job for minutes.
@@ -26,7 +27,27 @@ const stuckCheck = 2
 const stuckProof = 3 * time.Minute
 
 // proving reports whether the next step of a finding mostly waits for that proof.
-func (f *Finding) proving() bool { return f.stuck() && f.Stage == counting }
+func (f *Finding) proving() bool { return f.slow() && f.Stage == counting }
+
+// slow reports whether each run must wait long to prove the finding.
+func (f *Finding) slow() bool { return f.stuck() || f.Lags }
+
+// isLoss reports whether a replica that only lags would seem to have an anomaly.
+func isLoss(anomaly string) bool { return anomaly == checker.LostWrite || anomaly == checker.Diverged }
+
+// waitedForReplicas reports whether the final reads of a run were repeated for long.
+func waitedForReplicas(past *history.History) bool {
+	const long = 30 * time.Second
+	var written time.Duration
+	for _, o := range past.Operations {
+		if o.Name() == history.Final {
+			return o.CallTime-written >= long
+		} else if history.IsWrite(o.F, o.Input) {
+			written = o.CallTime
+		}
+	}
+	return false
+}
 
 // stuck reports whether the finding is a system or a node that runs, but does not serve again.
 func (f *Finding) stuck() bool { return len(f.Anomalies) > 0 && f.Anomalies[0] == checker.NoRecovery }

@@ -202,3 +202,31 @@ func TestStuck_ProofKeepsNoFindingWaiting(t *testing.T) {
 		}
 	})
 }
+
+// Shrinking waits only briefly for replicas. Such a run may blame a replica that is only slow, so
+// it becomes neither a count nor a finding.
+func TestLags_ShrinksQuickly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		system, whole := buggy(on(checker.LostWrite, "kill")), 0
+		hasty := buggy(on(checker.LostWrite, "kill"), on(checker.DirtyRead, "kill"))
+		h := seenIn(t, system, "{pause: one, meanwhile: [{kill: n1, for: 1s}]}")
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			if time.Sleep(time.Second); on.ends.lag > 0 {
+				return hasty(ctx, s, dir, nil)
+			}
+			if slices.Contains(faults(s), "kill") && on.ends.giveUp == 0 {
+				h.locked(func() { whole++ })
+			}
+			return system(ctx, s, dir, nil)
+		}
+		f := h.state.Findings[0]
+		f.Lags = true
+		if err := h.examiner.examineAll(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		left := faultsIn(t, h.findings().file(f))
+		if whole != stuckCheck || f.Failed != whole || f.Control == "" || len(left) != 1 || len(h.state.Seen) != 1 {
+			t.Errorf("after %d whole runs and %d of the search, it has %v: %s", whole, len(h.state.Seen), left, f.Often())
+		}
+	})
+}

@@ -145,9 +145,11 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	for before := n - earlier; before < n; before++ {
 		seen.Earlier = append(seen.Earlier, before)
 	}
-	if slices.Contains(seen.Anomalies, checker.NoRecovery) {
-		past := h.historyOf(n)
+	past, stuck := h.historyOf(n), slices.Contains(seen.Anomalies, checker.NoRecovery)
+	if stuck {
 		seen.Repeats = repeatedErrors(h.runDir(n), past, nil)
+	}
+	if seen.Lags = waitedForReplicas(past); stuck || seen.Lags {
 		if s, err := h.Parse(); err == nil { // repetitions do not wait for the proof
 			h.locked(func() { seen.Took = min(seen.Took, lastFault(past)+h.state.Learned.usualRecovery(s)) })
 		}

@@ -45,6 +45,7 @@ type Reader struct {
 
 	Recover time.Duration // limit for the nodes to catch up
 	Limit   time.Duration // for states that can be compared; also for reads that bring nothing new
+	Lag     time.Duration // replaces the usual wait for missing writes, unless it is 0
 
 	Kind      workload.Kind
 	Generator workload.Generator

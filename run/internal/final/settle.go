@@ -2,6 +2,7 @@ package final
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -23,6 +24,7 @@ func (l *keyReader) await(ctx context.Context) (lacking []string, missing string
 		if !slices.ContainsFunc(lacking, l.undelivered) { // a replica may wait for a time-out before it connects again
 			patience = max(patience, l.Health.Patience())
 		}
+		patience = cmp.Or(l.Lag, patience)
 		pending.Seen(ctx, fmt.Sprintf("%v or more are left; reads have yet to show all acknowledged writes of %s",
 			max(0, patience-time.Since(news)).Round(time.Second), lacking[0]))
 		seen, last := len(l.seen), time.Since(news) > patience

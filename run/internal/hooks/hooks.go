@@ -11,6 +11,9 @@ type Hunt struct {
 	// Guess lets the time for which the system has not been back count against Options.GiveUp. The
 	// caller only wants to know whether the system seems stuck.
 	Guess bool
+	// Lag shortens the wait for replicas that lack writes at the end. A correct system may then be
+	// invalid, so the caller must keep neither the verdict nor the directory.
+	Lag time.Duration
 	// Recovered is called whenever `until: recovered` holds, with the time since the last fault.
 	Recovered func(took time.Duration)
 	// Formed reports whether an earlier cluster like this one has become ready. Two leaders at the

@@ -55,6 +55,8 @@ type Sighting struct {
 	// Fixed runs have given a finding its scenario, and stay with it while they have its faults.
 	// The others move whenever the hunt learns what the findings need.
 	Fixed bool `json:"fixed,omitempty"`
+	// Lags is true if its final reads waited long for missing writes.
+	Lags bool `json:"lags,omitempty"`
 }
 
 // Until returns the traits that can have caused an anomaly.
