@@ -15,7 +15,7 @@ func TestWallClock_NodeExits(t *testing.T) {
 		began := time.Now()
 		seen := play(t, w, time.Minute, "nemesis: [{at: 1s, for: 2s, wall-clock: {at: n1, back: 20s}}]")
 		life, took := seen.lives()[1], seen.at[len(seen.at)-1].Sub(began)
-		if !slices.Contains(life, "healed") || took > 4*time.Second {
+		if !slices.Contains(life, "healed=true") || took > 4*time.Second {
 			t.Errorf("after %v: %v", took, life)
 		}
 	})
