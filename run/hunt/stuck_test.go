@@ -230,3 +230,16 @@ func TestLags_ShrinksQuickly(t *testing.T) {
 		}
 	})
 }
+
+// The wait counts from the last write, also if reads went on meanwhile.
+func TestLags_WaitedForReplicas(t *testing.T) {
+	for written, want := range map[time.Duration]bool{5 * time.Second: true, 55 * time.Second: false} {
+		past := &history.History{Operations: []history.Operation{
+			writeAt(0), writeAt(written), {F: history.Read, CallTime: 59 * time.Second},
+			{F: history.Read, CallTime: time.Minute, Rare: &history.Rare{Name: history.Final}},
+		}}
+		if got := waitedForReplicas(past); got != want {
+			t.Errorf("with the last write at %v and final reads at 1m: %v, want %v", written, got, want)
+		}
+	}
+}
