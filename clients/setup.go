@@ -20,6 +20,18 @@ const setupTime = time.Minute
 // if all nodes do.
 var ErrUnsupported = errors.New("this driver does not support the system")
 
+// TrialError is the error of a Session.Setup that has prepared the system, but then got wrong
+// answers from it. Either the scenario or the system is wrong.
+type TrialError struct {
+	What       string
+	Transcript string // the requests and their answers
+	Advice     string
+}
+
+func (e *TrialError) Error() string {
+	return fmt.Sprintf("%s, even without faults:\n\n%s\n  %s", e.What, e.Transcript, e.Advice)
+}
+
 // SetUp prepares a system through the first node that accepts it. setup returns again if the error
 // may pass.
 func SetUp(

@@ -38,7 +38,12 @@ func (p *clientPool) setUp(ctx context.Context) error {
 	if err := p.removeTraces(ctx); err != nil { // a run that died may have left some
 		return err
 	}
-	return p.session.Setup(ctx, p.writers())
+	err := p.session.Setup(ctx, p.writers())
+	if trial, ok := errors.AsType[*clients.TrialError](err); ok && p.o.Hunt.Answered {
+		p.log.Printf("! %s, unlike in an earlier run; the clients begin anyway:\n%s", trial.What, trial.Transcript)
+		return nil
+	}
+	return err
 }
 
 // connect connects the clients before the clock of the run starts: some are slow to connect.

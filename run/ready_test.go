@@ -2,12 +2,14 @@ package run
 
 import (
 	"context"
+	"errors"
 	"net"
 	"strings"
 	"testing"
 	"testing/synctest"
 
 	"schism/checker"
+	"schism/clients"
 	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/observer"
@@ -85,4 +87,25 @@ func TestRun_TwoLeadersAtTheStart(t *testing.T) {
 			t.Errorf("the run is %v: %q", outcome.Result.Verdict, outcome.Result.Why)
 		}
 	})
+}
+
+// The same holds for wrong answers. A set-up that fails always ends the run.
+func TestRun_WrongAnswersAtTheStart(t *testing.T) {
+	wrong := &clients.TrialError{What: "wrong answers"}
+	for name, c := range map[string]struct {
+		answered    bool
+		setUp, want error
+	}{
+		"first cluster":           {false, wrong, wrong},
+		"later cluster of a hunt": {true, wrong, nil},
+		"no set-up":               {true, clients.ErrUnsupported, clients.ErrUnsupported},
+	} {
+		virtually(t, name, func(t *testing.T) {
+			s, o := cutLeader(t), inMemory(t)
+			s.Client.Options, o.Hunt.Answered = lateDriver{s.Client.Options, c.setUp}, c.answered
+			if _, err := Run(t.Context(), s, o); !errors.Is(err, c.want) {
+				t.Errorf("the error is %v, want %v", err, c.want)
+			}
+		})
+	}
 }

@@ -71,23 +71,27 @@ func TestRun_StartupWithoutBuild(t *testing.T) {
 // lateDriver belongs to a system that opens its ports long before it serves.
 type lateDriver struct {
 	clients.Driver `yaml:"-"`
+	err            error // of its set-up
 }
 
-type lateSession struct{ clients.Session }
+type lateSession struct {
+	clients.Session
+	err error
+}
 
 func (d lateDriver) Start(clients.Run) (clients.Session, error) {
-	return lateSession{clients.Alone(d.Driver)}, nil
+	return lateSession{clients.Alone(d.Driver), d.err}, nil
 }
 
-func (lateSession) Setup(context.Context, []cluster.Node) error {
+func (s lateSession) Setup(context.Context, []cluster.Node) error {
 	time.Sleep(20 * time.Second)
-	return nil
+	return s.err
 }
 
 func TestRun_StartupWithSetUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, o, took := cutLeader(t), inMemory(t), time.Duration(0)
-		s.Client.Options = lateDriver{s.Client.Options}
+		s.Client.Options = lateDriver{Driver: s.Client.Options}
 		o.Started = func(d time.Duration) time.Duration { took = d; return d }
 		mustRun(t.Context(), t, s, o)
 		if took.Truncate(10*time.Second) != 20*time.Second {

@@ -18,6 +18,7 @@ import (
 	"schism/history"
 	"schism/run"
 	"schism/run/hunt/internal/draw"
+	"schism/scenario"
 	"schism/workload"
 )
 
@@ -73,4 +74,10 @@ func limitClient(kinds []workload.Kind, lacks map[int]string, say func(string, .
 		"under client", checker.ShowList(without), strings.Join(reasons, "\n  "))
 	return []string{fmt.Sprintf("client.workloads=[%s]", strings.Join(has, ", ")),
 		fmt.Sprintf("client.operations=[%s]", strings.Join(slices.Sorted(maps.Keys(operations)), ", "))}
+}
+
+// operations returns the operations that the clients of a scenario send.
+func operations(s *scenario.Scenario) []string {
+	mix := s.Workload.Options().Mix
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(mix)), func(f string) bool { return mix[f] == 0 })
 }

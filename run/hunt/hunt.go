@@ -64,6 +64,7 @@ type hunt struct {
 	ahead    atomic.Int64 // how much longer the hunt has searched than examined, as a time.Duration
 	skipped  atomic.Int64 // runs in a row to which no recipe applied
 	formed   sync.Map     // the shapes of the clusters that have become ready
+	answered sync.Map     // the same, each with a workload whose requests it has answered rightly
 	playing  sync.Map     // when each run that goes on began, by its directory
 
 	choosing sync.Mutex // the recipes take their turns one run at a time; it is taken before mu
@@ -135,6 +136,8 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		_, formed := h.formed.Load(shape)
 		return formed
 	}
+	requests := fmt.Sprint(shape, s.Workload.Name, operations(s))
+	_, o.Hunt.Answered = h.answered.Load(requests)
 	job := repeating
 	o.Finishing = func() func() {
 		rested := h.jobs.rest(job)
@@ -149,6 +152,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	defer ready()
 	o.Started = func(took time.Duration) time.Duration {
 		h.formed.Store(shape, true)
+		h.answered.Store(requests, true)
 		if ready(); on.reuse == nil {
 			return took
 		}

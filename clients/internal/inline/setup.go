@@ -3,7 +3,6 @@ package inline
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -25,11 +24,11 @@ func (s *session) Setup(ctx context.Context, nodes []cluster.Node) error {
 		return ctx.Err()
 	}
 	if r.Apart {
-		return fmt.Errorf("the nodes do not share their data, even without faults:\n\n%s\n"+
-			"  if the scenario is right, add check: false under client", r.Transcript)
+		return &clients.TrialError{What: "the nodes do not share their data", Transcript: r.Transcript,
+			Advice: "if the scenario is right, add check: false under client"}
 	}
-	return fmt.Errorf("the requests of the client get wrong answers, even without faults:\n\n%s\n"+
-		"  correct them under client; if the system is wrong and they are right, add check: false there", r.Transcript)
+	return &clients.TrialError{What: "the requests of the client get wrong answers", Transcript: r.Transcript,
+		Advice: "correct them under client; if the system is wrong and they are right, add check: false there"}
 }
 
 func (s *session) checkup(timeout, within time.Duration) *trial.Checkup {

@@ -19,6 +19,9 @@ type Hunt struct {
 	// Formed reports whether an earlier cluster like this one has become ready. Two leaders at the
 	// start are then no mistake in the scenario, so the run goes on. It may be nil.
 	Formed func() bool
+	// Answered is true if such a cluster has also given the right answers to these requests. Wrong
+	// answers at the start are then the system's, so the run goes on.
+	Answered bool
 	// Played is called when the clients and faults are over. The end of the run may take minutes.
 	Played func()
 	// Sparing makes the checks during the run take less processor time, and find anomalies later.
