@@ -22,7 +22,8 @@ import (
 //	disk error     the same, and for the aftermath      until the node restarts
 //	wrong clock    for the aftermath, or if the node    until the system has served a write
 //	               blames the time
-//	slow disk      for the aftermath                    never
+//	slow disk      for the aftermath, unless the node   never
+//	               crashes for another reason
 //	command        for the aftermath                    until it has served one after the aftermath
 //
 // A disk that fails or is slow never excuses a segmentation fault. A disk error excuses no outage
@@ -42,6 +43,9 @@ var (
 	exhausted = lazy.Regexp(`(?i)\b(full|quota|oom|maxmemory|no ?space|space exceeded|too (large|big|long))\b`)
 	// untimely matches the complaints about a time that a wrong clock has left in the data.
 	untimely = lazy.Regexp(`(?i)\b(clock|skew|in the future|time (went|moved|jump)\w*|not yet valid)\b`)
+	// impatient matches the last words of a node that gives up because something takes too long.
+	impatient = lazy.Regexp(`(?i)slow|(\b|_)(stall|h[au]ng|lease)|stuck|time.?.?out|deadline|expire|too long|` +
+		`exceed|watchdog|heartbeat|latency|wait|disk|sync|i/o`)
 )
 
 // outside are the signals that other processes and the kernel send to end a process.
@@ -66,7 +70,7 @@ func excuseExit(h *history.History, x history.Exit) string {
 		}
 		if recent && !startedAfter(h, x, f) && !exitedAgain(h, x, f) {
 			harmed = append(harmed, effects[history.ClockWrong]...)
-			if !x.Segfault() {
+			if mayBeImpatient(x) {
 				harmed = append(harmed, effects[history.DiskSlow]...)
 			}
 		}
@@ -79,6 +83,13 @@ func excuseExit(h *history.History, x history.Exit) string {
 		// A command can end any node: "redis-cli -h n2 shutdown".
 		return recent && len(effects[history.Commanded]) > 0 || slices.Contains(harmed, x.Node)
 	})
+}
+
+// mayBeImpatient reports whether a node may have ended on purpose, because its disk was too slow.
+// A panic or a failed assertion about something else is a bug, as it would be after a pause.
+func mayBeImpatient(x history.Exit) bool {
+	silent := x.Reason() == "" || strings.HasPrefix(x.Words, "SIGABRT")
+	return !x.Segfault() && (!x.Crashed() || silent || impatient().MatchString(x.Words))
 }
 
 // Exhausted returns the words in the answers of a system that blame the workload or the machine, or

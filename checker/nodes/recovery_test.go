@@ -98,6 +98,29 @@ func TestExits_SlowDisk(t *testing.T) {
 	}
 }
 
+func TestExits_SlowDiskAndLastWords(t *testing.T) {
+	const abort = 6
+	slow := history.FaultLife{End: time.Second, Healed: time.Second,
+		Events: []history.Fault{{Effects: history.On([]string{"n2"}, history.DiskSlow)}}}
+	for x, excused := range map[history.Exit]bool{
+		{Words: "lost the leadership"}:                      true,
+		{Words: "panic: disk stall detected"}:               true,
+		{Words: "panic: commit timed out"}:                  true,
+		{Words: "SIGABRT: abort"}:                           true,
+		{Words: "compacting", Signal: abort}:                true,
+		{Words: "panic: unexpected error during txn"}:       false,
+		{Words: "panic: cannot install a change"}:           false,
+		{Words: "fatal error: concurrent map writes"}:       false,
+		{Words: "db: Assertion `n' failed.", Signal: abort}: false,
+	} {
+		x.Node = "n2"
+		h := &history.History{Exits: []history.Exit{x}, Faults: []history.FaultLife{slow}}
+		if got := (Exits{}).Check(t.Context(), h).Verdict; (got != checker.Invalid) != excused {
+			t.Errorf("%q: %v", x.Words, got)
+		}
+	}
+}
+
 // A disk error excuses only the process that has met it.
 func TestDiskError_Excuses(t *testing.T) {
 	fault := func(effect history.Effect, start time.Duration) history.FaultLife {
