@@ -14,8 +14,11 @@ import (
 // diskSuffix ends the name of the folder that holds the files of a disk that can fail.
 const diskSuffix = ".disk"
 
-// makeData creates the node's data directory, and returns its path.
+// makeData creates the node's directories, and returns the path of the one for its data.
 func (n *node) makeData() (path string, err error) {
+	if err := n.makeTemp(); err != nil {
+		return "", err
+	}
 	path = filepath.Join(n.cluster.home.path, n.name)
 	if err := os.Mkdir(path, 0o755); err != nil || !n.cluster.spec.FaultyDisks {
 		return path, err

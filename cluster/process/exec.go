@@ -9,13 +9,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"schism/cluster"
 	"schism/cluster/wallclock"
-	"schism/internal/noproxy"
 	"schism/internal/secrets"
 )
 
@@ -118,7 +116,7 @@ func (n *node) command(ctx context.Context, program string, args []string) *exec
 		folder = ""
 	}
 	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Dir, cmd.Env = folder, slices.Concat(noproxy.Environ(n.view.Dial), n.runs.Load().setup.Env)
+	cmd.Dir, cmd.Env = folder, n.environment(n.runs.Load().setup)
 	return n.enter(cmd)
 }
 

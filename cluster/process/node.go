@@ -12,7 +12,6 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/disk"
-	"schism/internal/noproxy"
 	"schism/internal/wait"
 )
 
@@ -106,7 +105,7 @@ func (n *node) fork(setup cluster.Setup) (*proc, error) {
 	defer log.Close() // the child has its own copy
 	logged := cluster.LogSize(log)
 	cmd := n.command(context.Background(), n.runs.Load().Binary, setup.Args)
-	cmd.Env = append(noproxy.Environ(n.view.Dial), setup.Env...)
+	cmd.Env = n.environment(setup)
 	cmd.Stdout, cmd.Stderr = log, log
 	releaseAll(n.ports)
 	if spaces := n.cluster.spaces; spaces != nil {
