@@ -88,7 +88,11 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	if err != nil {
 		return ""
 	}
-	text = []byte(logline.WithoutColours(string(text)))
+	plain := logline.WithoutColours(string(text))
+	return logline.WithPlace(bestLine([]byte(plain)), plain)
+}
+
+func bestLine(text []byte) string {
 	if line := denied().Find(text[max(0, len(text)-afterDenial):]); line != nil {
 		return string(line)
 	}
@@ -118,6 +122,7 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 
 // LastLines returns the last eight lines of a log between two offsets, indented for an error
 // message. A usage text does not count, and of a crash or a stack trace only its first lines do.
+// If a page of advice hides an error, that comes first.
 func LastLines(log io.ReaderAt, from, to int64) string {
 	const maxBytes, maxLines = 4 << 10, 8
 	text, err := io.ReadAll(io.NewSectionReader(log, max(from, to-longestUsage), min(to-from, longestUsage)))
@@ -139,8 +144,15 @@ func LastLines(log io.ReaderAt, from, to int64) string {
 			break
 		}
 	}
-	return "\n    " + strings.Join(lines[first:min(len(lines), first+maxLines)], "\n    ")
+	shown := lines[first:min(len(lines), first+maxLines)]
+	hidden := slices.IndexFunc(lines[:first], severe().MatchString)
+	if hidden >= 0 && !slices.ContainsFunc(shown, severe().MatchString) {
+		shown = append([]string{lines[hidden], "..."}, shown...)
+	}
+	return "\n    " + strings.Join(shown, "\n    ")
 }
+
+var severe = lazy.Regexp(`\b(ERROR|FATAL)\b`)
 
 // longestUsage is the size of the longest log that may consist of an error and a usage text.
 const longestUsage = 64 << 10

@@ -23,6 +23,11 @@ func TestLastWords(t *testing.T) {
 		"[ERROR] old\n[Note] up\n[ERROR] bad page\n[ERROR] no engine\n[ERROR] Aborting\n": "[ERROR] bad page",
 		"[ERROR] old\n[ERROR] no space, aborting\n":                                       "[ERROR] no space, aborting",
 
+		"  File \"a\", line 1, in run\n    put()\n  File \"a\", line 7, in put\n    assert n\n           ^\n" +
+			"AssertionError\n": "AssertionError in put: assert n",
+		"Caused by: a.AssertionError\n\tat a.b.Log.put(Log.java:7)\n": "a.AssertionError in Log.put",
+		"started\nMemoryError\n": "MemoryError",
+
 		"EADDRINUSE\nshut down\n":                                          "EADDRINUSE",
 		"SIGABRT: abort\nPC=0x495081 m=0\nrax 0x0\n":                       "SIGABRT: abort",
 		"fatal error: out of memory\n" + strings.Repeat("stack\n", 10_000): "fatal error: out of memory",
@@ -62,6 +67,8 @@ func TestLastLines(t *testing.T) {
 		"\n":                               " (none)",
 		"started\nthe disk is full\n\n":    "\n    started\n    the disk is full",
 		strings.Repeat("again\n", 9) + "x": strings.Repeat("\n    again", 7) + "\n    x",
+
+		"up\nERROR: a\n" + strings.Repeat("tip\n", 20): "\n    ERROR: a\n    ..." + strings.Repeat("\n    tip", 8),
 
 		"no class\n" + strings.Repeat("\tat f\n", 20):              "\n    no class" + strings.Repeat("\n    \tat f", 7),
 		"started\nno such host\n" + strings.Repeat("\tat f\n", 20): "\n    no such host" + strings.Repeat("\n    \tat f", 7),

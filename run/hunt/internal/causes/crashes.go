@@ -60,11 +60,18 @@ func SameCrash(a, b []string) (same, sure bool) {
 			if one == other && (logline.NamesFunction(one) || !vague().MatchString(one)) {
 				return true, true
 			}
-			if one == other || outOfRange().MatchString(one) && outOfRange().MatchString(other) ||
+			if one == other || lacksPlace(one, other) || lacksPlace(other, one) ||
+				outOfRange().MatchString(one) && outOfRange().MatchString(other) ||
 				strings.HasPrefix(one, logline.Segfault) && strings.HasPrefix(other, logline.Segfault) {
 				same, sure = true, false
 			}
 		}
 	}
 	return same, sure
+}
+
+// lacksPlace reports whether a reason only names the exception with which another one begins.
+func lacksPlace(reason, other string) bool {
+	bare := strings.HasSuffix(reason, "Error") || strings.HasSuffix(reason, "Exception")
+	return bare && strings.HasPrefix(other, reason)
 }

@@ -27,6 +27,8 @@ func TestExplains_Crash(t *testing.T) {
 		{"panic: index out of range [4]", "panic: slice bounds out of range [4:2]", "kill", true},
 		{"panic: index out of range [4]", nilMap, "kill", false},
 		{"panic: no log\npanic: no lock", "panic: no lock", "partition", true},
+		{"AssertionError in put: assert term", "AssertionError in put: assert index", "kill", false},
+		{"AssertionError", "AssertionError in put: assert index", "kill", true},
 		{nilMap, nilMap, "kill", true},
 		{nilMap, nilMap, "partition", false},
 	} {
