@@ -196,7 +196,7 @@ func (w *writer) leaderOr(other nemesis.Selector, percent int) nemesis.Selector 
 // selector chooses the victims of an episode. Most bugs need a fault of the leader.
 func (w *writer) selector() nemesis.Selector {
 	switch {
-	case w.chance(20):
+	case w.chance(20) && len(w.base.Nodes()) > 1: // a single node has no followers
 		return pick(w.random, w.selectors...)
 	case w.chance(10):
 		return nemesis.All

@@ -139,6 +139,16 @@ func TestSurvey_OneNode(t *testing.T) {
 	}
 }
 
+func TestDraw_OneNodeHasNoFollowers(t *testing.T) {
+	for n, run := range runsOf(t, surveyed(t, "name: a\ncluster: {nodes: 1}"), Lessons{}, 100) {
+		run.Nemesis.Each(func(s *nemesis.Step) {
+			if s.Fault != nil && s.Names(nemesis.Followers, nemesis.OneFollower, nemesis.Minority) {
+				t.Errorf("run %d has the step %s: %v", n+1, s.Name, s)
+			}
+		})
+	}
+}
+
 // A few groups meet nearly every pair of values, and no combination comes twice before all have
 // come.
 func TestCombination(t *testing.T) {
