@@ -26,8 +26,9 @@ import (
 //	               crashes for another reason
 //	command        for the aftermath                    until it has served one after the aftermath
 //
-// A disk that fails or is slow never excuses a segmentation fault. A disk error excuses no outage
-// of a majority that does not need its node: see Lingering.
+// A disk that fails or is slow never excuses a segmentation fault. A wrong clock does, because
+// schism changes the process for it, but it excuses no runtime error of Go. A disk error excuses no
+// outage of a majority that does not need its node: see Lingering.
 
 // aftermath is how long after a fault a node may still exit because of it.
 const aftermath = 10 * time.Second
@@ -69,7 +70,9 @@ func excuseExit(h *history.History, x history.Exit) string {
 			harmed = append(harmed, effects[history.Crashed]...)
 		}
 		if recent && !startedAfter(h, x, f) && !exitedAgain(h, x, f) {
-			harmed = append(harmed, effects[history.ClockWrong]...)
+			if !strings.HasPrefix(x.Words, "panic: runtime error") {
+				harmed = append(harmed, effects[history.ClockWrong]...)
+			}
 			if mayBeImpatient(x) {
 				harmed = append(harmed, effects[history.DiskSlow]...)
 			}
