@@ -26,7 +26,8 @@
 //     that kill. Likewise, one that needs no fault gets runs with faults only after one has shrunk
 //     to it, and the same again for a power loss.
 //   - Two findings are one if they need the same faults, and share an anomaly. If one needs more
-//     faults than the other, both stay.
+//     faults than the other, both stay. A loss joins only a finding that misses acknowledged
+//     writes.
 //
 // So a bug that both a partition and a kill can show is two findings. And two bugs with the same
 // anomaly may be one finding if one of them needs all faults of the other.
@@ -208,11 +209,21 @@ func (fs Findings) Same(i int, has []string) int {
 		sameFaults := Subset(OfFaults(has), other.Needs)
 		decided := other.ofFeature(has) || other.sameError(f.Anomalies[0], f.LastWords)
 		if (sameFaults || decided) && explained(f.Anomalies[0]) ||
-			sameFaults && len(other.Needs) > 0 && slices.ContainsFunc(f.Shows, explained) {
+			sameFaults && len(other.Needs) > 0 && slices.ContainsFunc(f.typical(), explained) {
 			return k
 		}
 	}
 	return -1
+}
+
+// typical returns the anomalies by which another finding can stand for this one. For a loss, that
+// finding must miss acknowledged writes too. Reads of writes that are not yet durable also look
+// reordered after a crash, and that milder bug must not hide the loss.
+func (f Finding) typical() []string {
+	if f.Anomalies[0] != checker.LostWrite {
+		return f.Shows
+	}
+	return slices.DeleteFunc(slices.Clone(f.Shows), func(name string) bool { return symptom(name) != checker.StaleRead })
 }
 
 // Suspects returns the findings of which f, at index i, may be only another symptom. While its

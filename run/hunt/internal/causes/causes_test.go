@@ -46,6 +46,15 @@ func TestSame(t *testing.T) {
 	}
 }
 
+func TestSame_LossStays(t *testing.T) {
+	early := []string{"reordered"}
+	both := Findings{All: []Finding{{Anomalies: early, Shows: early, Needs: []string{"kill"}, Stage: 1},
+		{Anomalies: []string{"lost-write"}, Shows: []string{"lost-write", "stale-read", "reordered"}}}}
+	if both.Same(1, Effects("kill")) >= 0 {
+		t.Error("a loss is part of a finding that loses no acknowledged write")
+	}
+}
+
 // A finding that needs little does not get a run with more, until such a run has shrunk to it.
 func TestCause_HarsherFault(t *testing.T) {
 	for _, c := range []struct {
