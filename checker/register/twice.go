@@ -139,7 +139,8 @@ func (s *valueChains) appliedTwice(all map[int32]*comeback) *finding {
 func (k *key) restartedDuring(c *comeback) bool {
 	seen, again := k.source(c.seen), k.source(c.again)
 	return slices.ContainsFunc(k.h.Faults, func(f history.FaultLife) bool {
-		nodes := f.Resolved().Effects.Any(history.Down, history.Restarted, history.Crashed)
+		nodes := f.Resolved().Effects.Any(history.Down, history.Restarted, history.Crashed, history.DiskFailed,
+			history.DiskError)
 		return f.ActiveBetween(seen.CallTime, again.ReturnTime) && slices.Contains(nodes, again.Node)
 	})
 }

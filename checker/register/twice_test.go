@@ -20,14 +20,15 @@ func TestComeback(t *testing.T) {
 	oneNode := replaced + read(4, "n2", 2) + read(5, "n2", 1)
 	for name, c := range map[string]struct {
 		history   string
-		restarted bool
+		fault     history.Effect
 		want, end string
 	}{
 		"on one node":  {history: oneNode + acked, want: "duplicate-apply", end: "read x = 1 from n2 at 5.000 s."},
 		"on two nodes": {history: replaced + read(5, "n3", 1) + acked, want: "non-linearizable", end: possible},
 		"never answered, and replaced again": {history: oneNode + "6 c3 n3 cas x 1 3\n6.1 c3 ok\n" + read(7, "n1", 3),
 			want: "duplicate-apply"},
-		"the node was restarted": {history: oneNode + acked, restarted: true, want: "non-linearizable", end: possible},
+		"the node was restarted": {history: oneNode + acked, fault: history.Down, want: "non-linearizable", end: possible},
+		"its disk failed":        {history: oneNode + acked, fault: history.DiskFailed, want: "non-linearizable"},
 		"a cas builds on it": {history: replaced + "6 c3 n3 cas x 1 3\n6.1 c3 ok\n" + acked,
 			want: "lost-write", end: possible},
 		"two writes come back": {history: "0.5 c4 n1 write x 4\n0.6 c2 n1 read x\n0.7 c2 ok 4\n" + replaced +
@@ -41,9 +42,9 @@ func TestComeback(t *testing.T) {
 	} {
 		h := script(t, c.history)
 		h.Roles = []history.Event{role(0, "n2", "follower", 0), role(0, "n3", "follower", 0)}
-		if c.restarted {
+		if c.fault != "" {
 			h.Faults = []history.FaultLife{{F: "kill", Start: 4500 * time.Millisecond, Active: 4500 * time.Millisecond,
-				End: -1, Healed: -1, Events: []history.Fault{{Effects: history.On([]string{"n2"}, history.Down)}}}}
+				End: -1, Healed: -1, Events: []history.Fault{{Effects: history.On([]string{"n2"}, c.fault)}}}}
 		}
 		found := Checker{}.Check(t.Context(), h).Anomalies
 		if len(found) != 1 || found[0].Name != c.want || !strings.HasSuffix(found[0].Message, c.end) ||
