@@ -169,7 +169,12 @@ func TestRun_Misbehaviour(t *testing.T) {
 	for _, c := range table {
 		t.Run(c.how, func(t *testing.T) {
 			t.Parallel()
-			s := parse(t, c.how, "register, mix: {read: 1, write: 1}")
+			// A wrong value shows only in a read, and each fifth operation may happen to be a write.
+			token := filepath.Join(t.TempDir(), "token")
+			if err := os.WriteFile(token, nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			s := parse(t, c.how, "register, mix: {read: 1, write: 1}", fmt.Sprintf("client.env={FIRST_READ: %q}", token))
 			outcome, err := run.Run(t.Context(), s, run.Options{
 				Binary: testenv.Schism(t), Out: filepath.Join(t.TempDir(), "run"), Progress: runtest.Log(t),
 			})

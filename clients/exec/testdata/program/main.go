@@ -30,7 +30,8 @@ func main() {
 	map[string]func(string){"misbehave": serve, "mistake": serveMistaken}[os.Args[1]](os.Args[2])
 }
 
-// serve answers with the bundled store, and misbehaves once in a while.
+// serve answers with the bundled store, and misbehaves once in a while. It also does so at the read
+// that can remove the file $FIRST_READ.
 func serve(how string) {
 	var client workload.Client
 	in := bufio.NewScanner(os.Stdin)
@@ -63,7 +64,8 @@ func serve(how string) {
 				answer["found"] = a.Found
 			}
 		}
-		if operations++; operations%misbehaveAt == 0 {
+		firstRead := r.F == history.Read && os.Remove(os.Getenv("FIRST_READ")) == nil
+		if operations++; operations%misbehaveAt == 0 || firstRead {
 			misbehaviours[how](answer)
 		} else {
 			say(answer)
