@@ -2,6 +2,7 @@ package history
 
 import (
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -39,7 +40,7 @@ var (
 	trapWords = lazy.Regexp(`^(fatal error: |SIG(BUS|ILL|FPE|TRAP): )`)
 	// segfaultWords are those of a program that has used a wrong address or index. They leave out
 	// AddressSanitizer's reports of a bus error ("BUS") and of leaks ("12 byte(s) leaked").
-	segfaultWords = lazy.Regexp(`^(panic: runtime error|SIGSEGV: |SUMMARY: AddressSanitizer: [^B\d])|` +
+	segfaultWords = lazy.Regexp(`^(SIGSEGV: |SUMMARY: AddressSanitizer: [^B\d])|` +
 		logline.Segfault)
 	// abortWords are those of a program that gives up on purpose.
 	abortWords = lazy.Regexp(`^(panic: |SIGABRT: )|panicked at|(?i:assertion\b.*\bfailed)`)
@@ -64,8 +65,11 @@ func (x Exit) Crashed() bool {
 // Segfault reports whether the exit is a segmentation fault, or a runtime error of Go. A correct
 // node may give up when its disk fails, also with an abort or a bus error, but not like this.
 func (x Exit) Segfault() bool {
-	return syscall.Signal(x.Signal) == syscall.SIGSEGV || segfaultWords().MatchString(x.Words)
+	return syscall.Signal(x.Signal) == syscall.SIGSEGV || segfaultWords().MatchString(x.Words) || x.RuntimeError()
 }
+
+// RuntimeError reports whether Go has ended the program, for example for a wrong index.
+func (x Exit) RuntimeError() bool { return strings.HasPrefix(x.Words, "panic: runtime error") }
 
 // Reason returns what sets this crash apart from others, or "". The last line before a signal is
 // there by chance, unless it announces the end.

@@ -70,7 +70,7 @@ func excuseExit(h *history.History, x history.Exit) string {
 			harmed = append(harmed, effects[history.Crashed]...)
 		}
 		if recent && !startedAfter(h, x, f) && !exitedAgain(h, x, f) {
-			if !strings.HasPrefix(x.Words, "panic: runtime error") {
+			if !x.RuntimeError() {
 				harmed = append(harmed, effects[history.ClockWrong]...)
 			}
 			if mayBeImpatient(x) {
