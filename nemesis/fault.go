@@ -136,7 +136,7 @@ func Kinds() []Kind {
 			Traits{Like: "partition"}},
 		{"disk-error", "make a few calls to a disk fail, without a restart: {at: leader, call: fsync, times: 1}",
 			decodeFields[DiskError], Form{StrainsNodes, 0, "{at: $nodes, call: $(write|fsync)}"},
-			Traits{Like: "broken-disk", MayExit: true}},
+			Traits{MayExit: true}},
 		{"elect", "make a node start elections until it leads", decodeElect, Form{}, Traits{}},
 		{"failpoint", "crash, block, delay or fail a node at a named step: {name: append.after-fsync, at: leader, " +
 			"action: crash}", decodeFields[Failpoint], Form{}, Traits{}},

@@ -204,8 +204,8 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 			continue
 		}
 		more := append(slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
-			// A disk error is like a broken disk, which includes a kill: it proves little without a restart.
-			return !slices.Contains(causes.Effects(causes.Effects(kind)...), need)
+			restarts := kind == "disk-error" && need == "kill" // it proves little without a restart
+			return !restarts && !slices.Contains(causes.Effects(kind), need)
 		}), kinds...)
 		if slices.ContainsFunc(h.Faults(), func(k nemesis.Kind) bool { return !slices.Contains(more, k.Name) }) {
 			kinds = more

@@ -55,6 +55,25 @@ func TestSame_LossStays(t *testing.T) {
 	}
 }
 
+// Only after a disk error does a process go on writing, behind what has failed.
+func TestSame_DiskError(t *testing.T) {
+	loss := []string{"lost-write"}
+	for _, c := range []struct {
+		known, other []string
+		same         bool
+	}{
+		{Effects("broken-disk"), Effects("full-disk"), true},
+		{Effects("broken-disk"), Effects("disk-error", "kill"), false},
+		{Effects("disk-error", "kill"), Effects("broken-disk"), false},
+	} {
+		both := Findings{All: []Finding{{Anomalies: loss, Shows: loss, Needs: c.known, Stage: 1},
+			{Anomalies: loss, Shows: loss}}}
+		if (both.Same(1, c.other) == 0) != c.same {
+			t.Errorf("not as expected: %+v", c)
+		}
+	}
+}
+
 // A finding that needs little does not get a run with more, until such a run has shrunk to it.
 func TestCause_HarsherFault(t *testing.T) {
 	for _, c := range []struct {

@@ -180,7 +180,7 @@ func Provokers(causes []census.Cause) (all []census.Cause) {
 		switch {
 		case stops && c.Lasted == 0 && (kind.Traits.MayExit || kind.Traits.Graceful || nodes == " all"):
 			continue
-		case !stops && kind.Traits.Like == "broken-disk": // a report of that error would never come
+		case name == "disk-error": // a report of that error would never come
 			continue
 		case c.IsMaintenance():
 			c = atAllNodes(c)
