@@ -104,10 +104,17 @@ func nameOne(fault *nemesis.Step, chosen, nodes []string) {
 	}
 }
 
-// provedAt returns when the last operation of a proof was over. It is never if the proof rests on
-// more, as that of a lost write does unless it ends with the operation that missed the write.
+// provedAt returns when the last operation or crash of a proof was over. It is never if the proof
+// rests on more, as that of a lost write does unless it ends with the operation that missed it.
 func provedAt(h *history.History, a *checker.Anomaly) (at time.Duration) {
 	const never = math.MaxInt64
+	if a != nil && a.Name == checker.CrashedNode {
+		for _, x := range slices.Backward(h.Exits) {
+			if slices.Contains(a.Events, x.Event) {
+				return x.At
+			}
+		}
+	}
 	if a == nil || len(a.Ops) == 0 || len(a.Events) > 0 ||
 		a.Name == checker.LostWrite && (len(a.Ops) == 1 || a.Focus != slices.Max(a.Ops)) {
 		return never

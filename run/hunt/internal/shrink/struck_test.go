@@ -113,3 +113,19 @@ func TestStruck_LostWrite(t *testing.T) {
 		}
 	}
 }
+
+// A run may go on after a crash.
+func TestStruck_Crash(t *testing.T) {
+	r := stored(t, "[{sequence: [{pause: n3, for: 1s}, {kill: n1, for: 1s}]}]", "n3", "n1")
+	r.past.Faults[0].Start, r.past.Faults[1].Start = time.Second, 3*time.Second
+	for at, want := range map[time.Duration]string{0: "", 2 * time.Second: "pause", 4 * time.Second: "pause kill"} {
+		r.past.Exits = []history.Exit{{Event: 7, At: at}, {Event: 9, At: time.Minute, Expected: "its disk failed"}}
+		c, err := r.Struck(&checker.Anomaly{Name: checker.CrashedNode, Events: []int64{7}}, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(causes.Faults(c.Scenario), " "); got != want {
+			t.Errorf("a crash at %v: got %q, want %q", at, got, want)
+		}
+	}
+}
