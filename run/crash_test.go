@@ -196,3 +196,23 @@ func TestRun_Shutdown(t *testing.T) {
 		})
 	}
 }
+
+// touchy is a cluster in which n1 crashes when another node is paused.
+type touchy struct{ *memory.Cluster }
+
+func (c touchy) PauseNode(ctx context.Context, node string) error {
+	c.Exit("n1", segfault)
+	return c.Cluster.PauseNode(ctx, node)
+}
+
+// The history has no fault for the pauses of the check, so the message must name them.
+func TestRun_CrashInRecoveryCheck(t *testing.T) {
+	virtually(t, "", func(t *testing.T) {
+		o := inMemory(t)
+		changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { return touchy{m} })
+		s := cutLeader(t, "cluster.nodes=3", "cluster.system=plain-memory", "checks=[linearizable, recovery]",
+			"timeouts.failover=300ms", "nemesis=[{at: 1s, for: 1s, kill: n3}]")
+		outcome, _ := mustRun(t.Context(), t, s, o)
+		wantCrash(t, outcome, "n1 exited unexpectedly while the check recovery paused n")
+	})
+}

@@ -96,6 +96,7 @@ func (r *run) end(last *final.Reader) health.End {
 		Dial: r.clients.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.clients.size,
 		Recorder: masked{r.journal.recorder.Load()}, Report: r.journal.incident,
 		Restarted: r.journal.env.Load().Restarted, LastWords: r.lastWords,
+		Paused: func(nodes []string) { r.journal.paused.Store(&nodes) },
 	}
 }
 

@@ -34,6 +34,9 @@ func (j *journal) incident(i cluster.Incident) {
 	}
 	if exit.Expected != "" {
 		e.Error = strings.Replace(e.Error, " unexpectedly,", " while "+exit.Expected+",", 1)
+	} else if paused := j.paused.Load(); paused != nil && len(*paused) > 0 {
+		e.Error = strings.Replace(e.Error, " unexpectedly,",
+			" unexpectedly while the check recovery paused "+strings.Join(*paused, " ")+",", 1)
 	}
 	if i.LastLine != "" {
 		e.Error += history.LastLine + i.LastLine

@@ -20,6 +20,7 @@ type journal struct {
 	recorder atomic.Pointer[history.Recorder] // nil until the history begins
 	env      atomic.Pointer[nemesis.Env]      // set before the first fault
 	board    atomic.Pointer[nemesis.Board]    // set while the control ports are in use
+	paused   atomic.Pointer[[]string]         // by the check recovery, which the history does not show
 
 	exited      exitedNodes
 	killsBefore int64       // how many processes the kernel had killed for lack of memory at the start

@@ -124,6 +124,7 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 	const noticed = time.Second // a write that takes so long may have waited for the paused nodes
 	nodes := p.Observer.Cluster
 	var o outcome
+	p.Paused(paused)
 	err := nodeset.Each(paused, func(node string) error { return nodes.PauseNode(ctx, node) })
 	if err == nil {
 		what := fmt.Sprintf("a write that needs %s, with %s paused", strings.Join(needed, ", "), strings.Join(paused, ", "))
@@ -144,6 +145,7 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 		})
 	}
 	p.resume(ctx, paused)
+	p.Paused(nil)
 	if err != nil {
 		p.Observer.Log.Printf("cannot make writes depend on each node: %v", err)
 		return false

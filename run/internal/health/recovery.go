@@ -43,6 +43,7 @@ type End struct {
 
 	Recorder  workload.Recorder
 	Report    func(cluster.Incident)
+	Paused    func(nodes []string) // hears which nodes it keeps paused; nil when they run again
 	Restarted func(node string) bool
 	LastWords func(node string) string // of its log
 	// ReadRest reads the keys from Unread on, when the system serves again.
