@@ -36,6 +36,21 @@ func MostRepeated(end []Ending) (most Line, ok bool) {
 // End returns how the log of a node ends, in the order of the log: its last lines, and the errors
 // that it repeats most. It needs no stamps, so the lines have no times.
 func End(dir fs.FS, node string, nodes []string) []Ending {
+	all := endings(dir, node, nodes)
+	split := max(0, len(all)-lastKinds)
+	errors := slices.DeleteFunc(slices.Clone(all[:split]), harmless)
+	slices.SortStableFunc(errors, func(a, b Ending) int { return cmp.Compare(a.Kind.Inside, b.Kind.Inside) })
+	all = append(errors[max(0, len(errors)-mostErrors):], all[split:]...)
+	slices.SortFunc(all, inOrder)
+	return all
+}
+
+// Errors returns each kind of error at the end of a node's log.
+func Errors(dir fs.FS, node string, nodes []string) []Ending {
+	return slices.DeleteFunc(endings(dir, node, nodes), harmless)
+}
+
+func endings(dir fs.FS, node string, nodes []string) []Ending {
 	r := newReader(dir, Query{Nodes: nodes})
 	defer r.open(node)()
 	log := r.logs[node]
@@ -52,12 +67,10 @@ func End(dir fs.FS, node string, nodes []string) []Ending {
 	for _, l := range last {
 		all = append(all, Ending{l, trouble().MatchString(l.Text)})
 	}
-	inOrder := func(a, b Ending) int { return cmp.Compare(a.Offset, b.Offset) }
-	slices.SortFunc(all, inOrder)
-	split := max(0, len(all)-lastKinds)
-	errors := slices.DeleteFunc(slices.Clone(all[:split]), func(e Ending) bool { return !e.Error })
-	slices.SortStableFunc(errors, func(a, b Ending) int { return cmp.Compare(a.Kind.Inside, b.Kind.Inside) })
-	all = append(errors[max(0, len(errors)-mostErrors):], all[split:]...)
 	slices.SortFunc(all, inOrder)
 	return all
 }
+
+func inOrder(a, b Ending) int { return cmp.Compare(a.Offset, b.Offset) }
+
+func harmless(e Ending) bool { return !e.Error }

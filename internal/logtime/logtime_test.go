@@ -77,3 +77,27 @@ func TestRead_DamagedStamps(t *testing.T) {
 		}
 	}
 }
+
+// Each log has a line every 20 s, and the excerpt begins with the second one.
+func TestNewErrors(t *testing.T) {
+	for log, want := range map[string]string{
+		"running|journal corrupt|load failed|running":       "journal corrupt|load failed",
+		"cannot lock memory|cannot lock memory|load failed": "load failed",
+		"running|WARN cannot find the end|running":          "",
+		"running|load failed|dial failed|dial failed":       "",
+	} {
+		var text, stamps []byte
+		for i, line := range strings.Split(log, "|") {
+			text = fmt.Appendln(text, line)
+			stamps = fmt.Appendln(stamps, i*20_000_000, len(text), "n1")
+		}
+		dir := fstest.MapFS{File: {Data: stamps}, "nodes/n1/n1.log": {Data: text}}
+		var got []string
+		for _, l := range NewErrors(dir, Query{Start: time.Unix(0, 0), Nodes: []string{"n1"}, From: 1, To: time.Hour}) {
+			got = append(got, l.Text)
+		}
+		if strings.Join(got, "|") != want {
+			t.Errorf("%s: got %q, want %q", log, got, want)
+		}
+	}
+}

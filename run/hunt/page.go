@@ -173,7 +173,11 @@ func (s *State) repeated(f *Finding) string {
 	if first == nil || len(first.Repeats) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(`In run %d, the logs repeat "%s". `, f.Runs[0], strings.Join(first.Repeats, `" and "`))
+	verb := "repeat"
+	if first.Once {
+		verb = "say"
+	}
+	return fmt.Sprintf(`In run %d, the logs %s "%s". `, f.Runs[0], verb, strings.Join(first.Repeats, `" and "`))
 }
 
 // Often says how often the anomaly comes back.

@@ -1,16 +1,11 @@
 package hunt
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"schism/checker"
 	"schism/history"
-	"schism/internal/lazy"
-	"schism/internal/logline"
-	"schism/internal/logtime"
 	"schism/scenario"
 )
 
@@ -67,45 +62,4 @@ func lastFault(past *history.History) (end time.Duration) {
 		end = max(end, f.Start, f.End)
 	}
 	return end
-}
-
-// repeatedErrors returns the error that each node repeats most at the end of a run, without its
-// values. If the nodes that have not come back repeat errors, the others do not count. An error
-// also does not count if it ended before the log had the size in from.
-func repeatedErrors(dir string, past *history.History, from map[string]int64) []string {
-	var nodes, ofAll, ofStuck []string
-	folders, _ := os.ReadDir(filepath.Join(dir, "nodes")) // without logs, the faults alone decide
-	for _, folder := range folders {
-		nodes = append(nodes, folder.Name())
-	}
-	for _, node := range nodes {
-		end := slices.DeleteFunc(logtime.End(os.DirFS(dir), node, nodes), func(e logtime.Ending) bool {
-			return e.Offset < from[logline.File("", node)]
-		})
-		line, ok := logtime.MostRepeated(end)
-		if !ok {
-			continue
-		}
-		kind := []string{logline.Kind(errorOf(line.Text), nodes...)}
-		ofAll = union(ofAll, kind)
-		if slices.ContainsFunc(past.NotRecovered, func(x history.Exit) bool { return x.Node == node }) {
-			ofStuck = union(ofStuck, kind)
-		}
-	}
-	if len(ofStuck) > 0 {
-		return ofStuck
-	}
-	return ofAll
-}
-
-var errorField = lazy.Regexp(`\berr(?:or)?(?:=|": ?)"((?:[^"\\]|\\.)+)"`)
-
-// errorOf returns the field error of a structured line, or else the line. Several statements may
-// log one error, each with a message of its own.
-func errorOf(line string) string {
-	line = logline.Clean(line)
-	if field := errorField().FindStringSubmatch(line); field != nil {
-		return field[1]
-	}
-	return line
 }

@@ -56,7 +56,7 @@ func (h *hunt) countStuckAgain(n int, s *scenario.Scenario, f *Finding) error {
 }
 
 // awaitStuckAgain returns a finding if the nth run has waited for its system for the usual time of
-// a recovery, and the nodes still repeat the error of that finding. It returns nil when ctx ends.
+// a recovery, and the logs show the errors of that finding. It returns nil when ctx ends.
 func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *setup) *Finding {
 	const poll = 5 * time.Second
 	var calm time.Time         // when the last fault ended
@@ -78,7 +78,7 @@ func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *set
 		if waited := time.Since(calm); sizes == nil || waited < usual/2 {
 			sizes, _ = on.sizes() // after an error, the next poll tries again
 		} else if waited >= usual {
-			if f := h.findingWith(repeatedErrors(on.dir, past, sizes), n); f != nil {
+			if f := h.findingWith(repeatedErrors(on.dir, past, sizes), lastErrors(on.dir), n); f != nil {
 				return f
 			}
 		}
@@ -86,23 +86,26 @@ func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *set
 	return nil
 }
 
-// findingWith returns the finding that would explain a stuck system in the nth run, if its own
-// first run has repeated one of these errors; or nil.
-func (h *hunt) findingWith(repeats []string, n int) *Finding {
-	some := false
-	repeated := func(f *Finding) bool {
-		first := h.state.Seen[f.Runs[0]]
-		return first != nil && causes.Overlap(first.Repeats, repeats)
-	}
-	h.locked(func() { some = slices.ContainsFunc(h.state.Findings, repeated) })
-	if !some { // reading the traits is slow
+// findingWith returns the finding that would explain a stuck system in the nth run, or nil. The
+// nodes must still repeat one of its errors, or have logged all that it has had only once.
+func (h *hunt) findingWith(repeats, logged []string, n int) *Finding {
+	seen := &sighting{Anomalies: []string{checker.NoRecovery}}
+	var alike []*Finding
+	h.locked(func() {
+		for _, f := range h.state.Findings {
+			if first := h.state.Seen[f.Runs[0]]; first != nil &&
+				(causes.Overlap(first.Repeats, repeats) || first.Once && causes.Subset(first.Repeats, logged)) {
+				alike, seen.Repeats = append(alike, f), union(seen.Repeats, first.Repeats)
+			}
+		}
+	})
+	if alike == nil { // reading the traits is slow
 		return nil
 	}
-	seen := &sighting{Anomalies: []string{checker.NoRecovery}, Repeats: repeats}
 	h.findings().addTraits(seen, n, new(checker.Result))
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if f := h.state.cause(checker.NoRecovery, seen); f != nil && repeated(f) {
+	if f := h.state.cause(checker.NoRecovery, seen); slices.Contains(alike, f) {
 		return f
 	}
 	return nil

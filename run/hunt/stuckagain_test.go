@@ -3,6 +3,8 @@ package hunt
 import (
 	"context"
 	"fmt"
+	"io"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,6 +27,7 @@ workload: {name: register, clients: 3, rate: 10/s, duration: 1m, stop: after-fau
 checks: [recovery]
 `
 	const cut, kill = "{partition: [n1, rest], for: 1s}", "{kill: n1, for: 1s}"
+	const once = 4500 * time.Millisecond // the node logs a single line, after the fault
 	in := surveyed(t, text)
 	synctest.Test(t, func(t *testing.T) {
 		h := &hunt{Space: in, o: options(t, 1)}
@@ -42,6 +45,9 @@ checks: [recovery]
 			{cut, "ERROR no marker", 3 * time.Second, false},
 			{cut, "ERROR wrong identity", time.Hour, false},
 			{kill, "ERROR no marker", time.Hour, false},
+			{cut, "ERROR torn journal", once, false},
+			{cut, "ERROR torn journal", once, true},
+			{cut, "ERROR empty index", once, false},
 		} {
 			s, err := scenario.Parse("", []byte(text),
 				"nemesis=[{at: 1s, sequence: [{until: written, within: 30s}, "+c.fault+", {until: written, within: 10s}]}]")
@@ -51,7 +57,15 @@ checks: [recovery]
 			logging, stop := context.WithTimeout(t.Context(), c.stops)
 			on := &reuse{dir: h.path("cluster")}
 			on.instead = func(ctx context.Context, r cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
-				go keepLogging(logging, t, spec, c.logs)
+				every := time.Second
+				if c.stops == once {
+					every = once - time.Millisecond
+				}
+				log, err := spec.OpenLog("n2")
+				if err != nil {
+					return nil, err
+				}
+				go keepLogging(logging, log, c.logs, every)
 				return memory.Start(ctx, r, spec)
 			}
 			began := time.Now()
@@ -65,21 +79,20 @@ checks: [recovery]
 				t.Fatal(err)
 			}
 		}
-		if s := h.state; s.Findings[0].Again != 1 || s.Counts() != "4 invalid, 1 "+stuckAgain || len(s.Wasted) > 0 {
+		if s := h.state; s.Findings[0].Again != 1 || s.Counts() != "6 invalid, 2 "+stuckAgain || len(s.Wasted) > 0 {
 			t.Errorf("the hunt has %s, and the findings %v", s.Counts(), described(s))
+		}
+		last := h.state.Findings[len(h.state.Findings)-1]
+		if status := h.state.Status(last); !strings.Contains(status, `the logs say "ERROR empty index".`) {
+			t.Errorf("the status lacks the error: %s", status)
 		}
 	})
 }
 
-// keepLogging lets n2 log a line each second, until ctx ends.
-func keepLogging(ctx context.Context, t *testing.T, spec cluster.Spec, line string) {
-	log, err := spec.OpenLog("n2")
-	if err != nil {
-		t.Error(err)
-		return
-	}
+// keepLogging repeats a line until ctx ends.
+func keepLogging(ctx context.Context, log io.WriteCloser, line string, every time.Duration) {
 	defer log.Close()
-	for wait.For(ctx, time.Second) {
+	for wait.For(ctx, every) {
 		fmt.Fprintln(log, line)
 	}
 }

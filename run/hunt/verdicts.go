@@ -147,7 +147,7 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	}
 	past, stuck := h.historyOf(n), slices.Contains(seen.Anomalies, checker.NoRecovery)
 	if stuck {
-		seen.Repeats = repeatedErrors(h.runDir(n), past, nil)
+		seen.Repeats, seen.Once = stuckErrors(h.runDir(n), past)
 	}
 	if seen.Lags = waitedForReplicas(past); stuck || seen.Lags {
 		if s, err := h.Parse(); err == nil { // repetitions do not wait for the proof

@@ -16,9 +16,9 @@
 //   - A finding that loses writes through its disk also explains the Consequences of that loss.
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
-//   - If a system does not come back, its nodes mostly repeat an error. Two runs in which they
-//     repeat only different ones have different causes, and so has a run in which they repeat
-//     none. An outage in such a run has the same cause.
+//   - If a system does not come back, its nodes mostly repeat an error, or log a new one after
+//     the last fault. Two runs with only different errors have different causes, and so has a run
+//     without any. An outage in such a run has the same cause.
 //   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
 //     fault with its scenario, unless that only raises the load. They move on when it turns out to
 //     need what they lack.
@@ -46,6 +46,7 @@ type Sighting struct {
 	Messages  map[string]string `json:"messages"`
 	LastWords []string          `json:"last_words,omitempty"` // of the nodes that crashed
 	Repeats   []string          `json:"repeats,omitempty"`    // the errors of the nodes that did not come back
+	Once      bool              `json:"once,omitempty"`       // they have not gone on logging those
 	Has       []string          `json:"has,omitempty"`        // the traits of its scenario
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt

@@ -1,0 +1,84 @@
+package hunt
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"schism/history"
+	"schism/internal/lazy"
+	"schism/internal/logline"
+	"schism/internal/logtime"
+)
+
+// All stuck systems look alike to their clients. The errors in their logs set the causes apart.
+
+// stuckErrors returns the errors of a stored run whose system has not come back. once is true if
+// the nodes have logged them after the last fault, and then kept quiet.
+func stuckErrors(dir string, past *history.History) (kinds []string, once bool) {
+	q := logtime.Query{Start: past.Header.Started, Nodes: loggingNodes(dir), From: lastFault(past), To: past.End}
+	for _, line := range logtime.NewErrors(os.DirFS(dir), q) {
+		kinds = union(kinds, []string{errorOf(line.Text, q.Nodes)})
+	}
+	if kinds == nil {
+		return repeatedErrors(dir, past, nil), false
+	}
+	return kinds, true
+}
+
+// lastErrors returns the errors at the ends of all logs in a directory.
+func lastErrors(dir string) (kinds []string) {
+	nodes := loggingNodes(dir)
+	for _, node := range nodes {
+		for _, line := range logtime.Errors(os.DirFS(dir), node, nodes) {
+			kinds = append(kinds, errorOf(line.Text, nodes))
+		}
+	}
+	return kinds
+}
+
+func loggingNodes(dir string) (nodes []string) {
+	folders, _ := os.ReadDir(filepath.Join(dir, "nodes")) // without logs, the faults alone decide
+	for _, folder := range folders {
+		nodes = append(nodes, folder.Name())
+	}
+	return nodes
+}
+
+// repeatedErrors returns the error that each node repeats most at the end of a run, without its
+// values. If the nodes that have not come back repeat errors, the others do not count. An error
+// also does not count if it ended before the log had the size in from.
+func repeatedErrors(dir string, past *history.History, from map[string]int64) []string {
+	var ofAll, ofStuck []string
+	nodes := loggingNodes(dir)
+	for _, node := range nodes {
+		end := slices.DeleteFunc(logtime.End(os.DirFS(dir), node, nodes), func(e logtime.Ending) bool {
+			return e.Offset < from[logline.File("", node)]
+		})
+		line, ok := logtime.MostRepeated(end)
+		if !ok {
+			continue
+		}
+		kind := []string{errorOf(line.Text, nodes)}
+		ofAll = union(ofAll, kind)
+		if slices.ContainsFunc(past.NotRecovered, func(x history.Exit) bool { return x.Node == node }) {
+			ofStuck = union(ofStuck, kind)
+		}
+	}
+	if len(ofStuck) > 0 {
+		return ofStuck
+	}
+	return ofAll
+}
+
+var errorField = lazy.Regexp(`\berr(?:or)?(?:=|": ?)"((?:[^"\\]|\\.)+)"`)
+
+// errorOf returns the field error of a structured line, or else the line, without its values.
+// Several statements may log one error, each with a message of its own.
+func errorOf(line string, nodes []string) string {
+	line = logline.Clean(line)
+	if field := errorField().FindStringSubmatch(line); field != nil {
+		line = field[1]
+	}
+	return logline.Kind(line, nodes...)
+}
