@@ -134,3 +134,19 @@ func TestLeadership_Settle(t *testing.T) {
 		}
 	}
 }
+
+// A system has a leader if a cut stops its writes, even if a kill does not.
+func TestLeadership_InstantFailover(t *testing.T) {
+	const instant, slow = 50 * time.Millisecond, 10 * time.Second
+	kill := struckRun("kill", instant, writeAt(instant))
+	for afterCut, leads := range map[time.Duration]bool{slow: true, instant: false} {
+		cut := struckRun("partition", afterCut, writeAt(afterCut))
+		for _, runs := range [][]*history.History{{kill, cut}, {cut, kill}} {
+			var l leadership
+			l.learn(runs[0], false)
+			if said := l.learn(runs[1], false); l.Leads != leads || (l.Failover > 0) != leads {
+				t.Errorf("writes stop for %v after a cut: %+v: %s", afterCut, l, said)
+			}
+		}
+	}
+}

@@ -13,8 +13,9 @@ import (
 // leadership is what the runs that time failovers have shown.
 type leadership draw.Leadership
 
-// leastFailover is the shortest gap between two writes that is not chance.
-const leastFailover = 120 * time.Millisecond
+// leastFailover is the shortest gap between two writes that is not chance. One of clearFailover
+// also outweighs a run without any.
+const leastFailover, clearFailover = 120 * time.Millisecond, 500 * time.Millisecond
 
 // learn reads the history of such a run, and says what it has learned. Clients that retry show
 // nothing about nodes that forward.
@@ -54,10 +55,16 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 	}
 	if killed || !l.Known {
 		l.Known, l.Leads, l.Failover = true, gap >= leastFailover, 0
-		if !l.Leads {
-			return "writes seem to need no leader, so later runs do not wait for elections"
+		if l.Leads {
+			l.Failover, l.Forwards = gap, !retries && forwards(h)
 		}
-		l.Failover, l.Forwards = gap, !retries && forwards(h)
+	}
+	// A kill closes connections, so a system may replace a dead leader at once, but not a silent one.
+	if !l.Leads && l.QuickestCut >= clearFailover {
+		l.Leads, l.Failover, l.Forwards = true, leastFailover, !retries && forwards(h)
+	}
+	if !l.Leads {
+		return "writes seem to need no leader, so later runs do not wait for elections"
 	}
 	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that", gap, how)
 }
