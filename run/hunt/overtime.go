@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/history"
 	"schism/internal/wait"
+	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
 
@@ -25,12 +26,9 @@ func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario
 		slices.Contains(h.state.Ignore, checker.NoRecovery) {
 		return
 	}
-	const lastReads = 10 * time.Second // a healthy run may wait that long at its end
-	usual := lastReads
-	h.locked(func() { usual = max(usual, h.state.Learned.usualRecovery(s)) })
 	past := h.historyOf(n)
 	faults, waited := len(past.Struck()), max(past.End-lastFault(past), time.Since(time.Unix(0, on.since.Load())))
-	if faults == 0 || slices.ContainsFunc(past.Struck(), stillActive) || waited < usual {
+	if faults == 0 || slices.ContainsFunc(past.Struck(), stillActive) || waited < h.usualEnd(s) {
 		return
 	}
 	run, cancel := context.WithTimeout(run, longestOvertime)
@@ -46,6 +44,26 @@ func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario
 			})
 		}
 	}
+}
+
+// lastReads is how long even a healthy and quick system may need at the end of a run.
+const lastReads = 10 * time.Second
+
+// usualEnd returns how long after its last fault a healthy run may still wait for its system.
+func (h *hunt) usualEnd(s *scenario.Scenario) (usual time.Duration) {
+	h.locked(func() { usual = max(lastReads, h.state.Learned.usualRecovery(s)) })
+	return usual
+}
+
+// onlyCutShort reports whether the nth run says nothing new, although the end of the hunt has found
+// it waiting for its system: it had not waited long, or the hunt has a stuck system already.
+func (h *hunt) onlyCutShort(n int, s *scenario.Scenario, r *checker.Result) bool {
+	if r.Verdict == checker.Invalid || !seemsStuck(r) {
+		return false
+	}
+	past := h.historyOf(n)
+	return h.knowsStuck() ||
+		causes.Subset(r.IncidentKinds, []string{history.NoService}) && past.End-lastFault(past) < h.usualEnd(s)
 }
 
 // knowsStuck reports whether the hunt has found a stuck system.

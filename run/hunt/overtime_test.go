@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -54,6 +55,36 @@ checks: [recovery]
 			}
 			if err := on.end(t.Context()); err != nil {
 				t.Fatal(err)
+			}
+		})
+	}
+}
+
+// A run that has only just begun to wait when the hunt ends is not worth reading.
+func TestSearch_EndsInRecoveryCheck(t *testing.T) {
+	const text = `
+name: store
+seed: 1
+cluster: {runtime: process, system: plain-memory, nodes: 3, options: {defects: [wedged]}}
+workload: {name: register, clients: 3, rate: 10/s, duration: 3s}
+nemesis: [{at: 1s, for: 1s, partition: [n1, rest]}]
+checks: [recovery]
+`
+	for limit, undecided := range map[time.Duration]int{7 * time.Second: 0, 40 * time.Second: 1} {
+		in := surveyed(t, text)
+		synctest.Test(t, func(t *testing.T) {
+			s, err := scenario.Parse("", []byte(text))
+			h := &hunt{Space: in, o: options(t, 1)}
+			h.o.Run.Binary, h.play = "unused", h.playWhole
+			if err := errors.Join(err, h.load(t.Context(), new(State))); err != nil {
+				t.Fatal(err)
+			}
+			ctx, cancel := context.WithCancel(t.Context())
+			time.AfterFunc(limit, cancel)
+			on := &reuse{dir: h.path("cluster"), instead: memory.Start}
+			_, err = h.search(ctx, 1, draw.Run{Scenario: s, Recipe: &draw.Recipe{Name: "test"}}, on)
+			if err = errors.Join(err, on.end(t.Context())); err != nil || len(h.state.Undecided) != undecided {
+				t.Errorf("after %v, the undecided runs are %v; error: %v", limit, h.state.Undecided, err)
 			}
 		})
 	}

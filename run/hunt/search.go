@@ -83,7 +83,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		h.charge(one, nil, h.historyOf(n), time.Since(began))
 		return nil, h.countStuckAgain(n, s, again)
 	}
-	if ended(ctx) && (!troubled(r) || r.Verdict != checker.Invalid && seemsStuck(r) && h.knowsStuck()) {
+	if ended(ctx) && (!troubled(r) || h.onlyCutShort(n, s, r)) {
 		h.update(func() { h.state.Cut = n })
 		return nil, nil
 	}
