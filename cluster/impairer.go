@@ -21,6 +21,9 @@ type Impairment struct {
 	// data. All that they send arrives only when it ends, in order. Other connections are not
 	// affected. It needs a HoldCounter.
 	Hold int
+	// Reset makes the hold lose the data. The receiver gets a reset in its place at once, which
+	// counts as Held.Closed. The sender may not notice that until the hold ends.
+	Reset bool
 }
 
 // HoldCounter is an optional interface of a Cluster whose links can have Impairment.Hold.

@@ -19,7 +19,8 @@ var kernelRules = []struct{ name, without, match, target string }{
 	{"xt_statistic", "the fault loss does not work", "-m statistic --mode random --probability 0.5", "DROP"},
 	{"xt_hashlimit", "the fault rate-limit does not work",
 		"-m hashlimit --hashlimit-above 1000b/s --hashlimit-burst 3000b --hashlimit-name schism-doctor", "DROP"},
-	{"xt_NFQUEUE", "the faults delay, corrupt and late-data do not work", "", "NFQUEUE --queue-num 1 --queue-bypass"},
+	{"xt_NFQUEUE", "the faults delay, corrupt, disconnect and late-data do not work", "",
+		"NFQUEUE --queue-num 1 --queue-bypass"},
 }
 
 // errRule means that iptables ran, and could not set a rule.

@@ -134,6 +134,8 @@ func Kinds() []Kind {
 		{"delay", "add latency to links: {by: 100ms, jitter: 20ms, links: leader<->rest}",
 			decodeFields[Delay], Form{StrainsLinks, 8, "{by: $time, links: " + links + "}"},
 			Traits{Like: "partition"}},
+		{"disconnect", "break open connections, and lose the data on its way: {links: leader->one-follower}",
+			decodeFields[Disconnect], Form{StrainsLinks, 0, "{links: $nodes<->rest}"}, Traits{}},
 		{"disk-error", "make a few calls to a disk fail, without a restart: {at: leader, call: fsync, times: 1}",
 			decodeFields[DiskError], Form{StrainsNodes, 0, "{at: $nodes, call: $(write|fsync)}"},
 			Traits{MayExit: true}},

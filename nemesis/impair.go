@@ -18,7 +18,7 @@ import (
 func combine(i, j cluster.Impairment) cluster.Impairment {
 	sum := cluster.Impairment{
 		Loss: 1 - (1-i.Loss)*(1-j.Loss), Rate: min(i.Rate, j.Rate), Delay: i.Delay + j.Delay, Jitter: i.Jitter + j.Jitter,
-		Corrupt: 1 - (1-i.Corrupt)*(1-j.Corrupt), Hold: max(i.Hold, j.Hold),
+		Corrupt: 1 - (1-i.Corrupt)*(1-j.Corrupt), Hold: max(i.Hold, j.Hold), Reset: i.Reset || j.Reset,
 	}
 	if i.Rate == 0 || j.Rate == 0 {
 		sum.Rate = max(i.Rate, j.Rate)

@@ -178,7 +178,8 @@ func TestImpair_EnoughToLose(t *testing.T) {
 		}
 	}
 	if got := fmt.Sprint(combine(cluster.Impairment{Loss: 0.5, Rate: 10}, cluster.Impairment{Loss: 0.5}),
-		combine(cluster.Impairment{Rate: 10}, cluster.Impairment{Rate: 20})); got != "{0.75 10 0s 0s 0 0} {0 10 0s 0s 0 0}" {
+		combine(cluster.Impairment{Rate: 10}, cluster.Impairment{Rate: 20, Reset: true}),
+	); got != "{0.75 10 0s 0s 0 0 false} {0 10 0s 0s 0 0 true}" {
 		t.Errorf("both: %s", got)
 	}
 }

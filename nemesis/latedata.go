@@ -71,11 +71,13 @@ func (s *holdData) Apply(ctx context.Context, e *Env) error {
 	return s.impairLinks.Apply(ctx, e)
 }
 
+const noOldData = "no TCP connection that was open before has sent data"
+
 // Bites checks that data of a node waits on one of the links.
 func (s *holdData) Bites(ctx context.Context, _ *Env) (bool, string, error) {
 	held, err := s.count(ctx, s.links)
 	if held.Connections == 0 {
-		return false, "no TCP connection that was open before has sent data", err
+		return false, noOldData, err
 	}
 	return true, fmt.Sprintf("the data of %s is held back, and newer data has passed %d",
 		count(held.Connections, "connection"), held.Overtaken), err

@@ -51,6 +51,8 @@ func (s *Step) Links() Arrows {
 		return f.Links
 	case *Delay:
 		return f.Links
+	case *Disconnect:
+		return f.Links
 	case *LateData:
 		return f.Links
 	case *Loss:

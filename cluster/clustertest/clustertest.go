@@ -102,6 +102,7 @@ func cases() []testCase {
 		{"wrong wall clock", wrongClock},
 		{"delay", delay},
 		{"late data", lateData},
+		{"reset connections", resetConnections},
 		{"corrupt", harmed("corrupt", cluster.Impairment{Corrupt: 0.3})},
 	}
 }

@@ -68,17 +68,7 @@ func delay(t *testing.T, b *bench) {
 // lateData checks that a new connection passes the data of old ones, which then arrives if the
 // receiver is still there, even though its sender has closed the connection.
 func lateData(t *testing.T, b *bench) {
-	counter, ok := b.Cluster.(cluster.HoldCounter)
-	if !ok {
-		t.Skip("the runtime cannot hold data back")
-	}
-	wantHeld := func(want cluster.Held) {
-		t.Helper()
-		Eventually(t, fmt.Sprintf("the counts are %+v", want), patience, func() (bool, string) {
-			held, err := counter.CountHeld(t.Context())
-			return held[n1n2] == want, fmt.Sprintf("%+v %v", held, err)
-		})
-	}
+	wantHeld := b.holdCounts(t)
 	const lines = 3
 	for _, id := range []string{"old", "closed", "third"} {
 		b.n1.Open(t, "n2", id)
@@ -103,6 +93,52 @@ func lateData(t *testing.T, b *bench) {
 		return s.Received == lines, fmt.Sprintf("%+v", s)
 	})
 	wantHeld(cluster.Held{Connections: 2, Overtaken: 2, Delivered: 1, Closed: 1})
+}
+
+// resetConnections checks that an old connection loses its data and breaks at both ends, while a
+// silent one and a new one go on.
+func resetConnections(t *testing.T, b *bench) {
+	wantHeld := b.holdCounts(t)
+	wantBroken := func(n *Node) {
+		t.Helper()
+		Eventually(t, n.Name+" loses the connection", resume, func() (bool, string) {
+			s := n.Stream(t, "old")
+			return s.Ended != "" && s.Received == 1, fmt.Sprintf("%+v", s)
+		})
+	}
+	for _, id := range []string{"old", "silent"} {
+		b.n1.Open(t, "n2", id)
+		b.n1.Push(t, id, 1)
+		b.n2.awaitReceived(t, id, 1, resume)
+		b.n2.Push(t, id, 1) // with the acknowledgement, so that n1 sends nothing again
+		b.n1.awaitReceived(t, id, 1, resume)
+	}
+	b.impair(t, map[cluster.Link]cluster.Impairment{n1n2: {Hold: 9, Reset: true}})
+	b.n1.Push(t, "old", 1)
+	wantBroken(b.n2)
+	wantHeld(cluster.Held{Connections: 1, Closed: 1})
+	b.n1.Open(t, "n2", "new")
+	b.n1.Push(t, "new", 1)
+	b.n2.awaitReceived(t, "new", 1, resume)
+	b.impair(t, nil)
+	wantBroken(b.n1)
+	b.n1.Push(t, "silent", 1)
+	b.n2.awaitReceived(t, "silent", 2, resume)
+}
+
+// holdCounts returns a function that waits for the counts of the link from n1 to n2.
+func (b *bench) holdCounts(t *testing.T) func(cluster.Held) {
+	counter, ok := b.Cluster.(cluster.HoldCounter)
+	if !ok {
+		t.Skip("the runtime cannot hold data back")
+	}
+	return func(want cluster.Held) {
+		t.Helper()
+		Eventually(t, fmt.Sprintf("the counts are %+v", want), patience, func() (bool, string) {
+			held, err := counter.CountHeld(t.Context())
+			return held[n1n2] == want, fmt.Sprintf("%+v %v", held, err)
+		})
+	}
 }
 
 // wantDelay fails unless all messages arrive, and the fastest of them takes between least and most.

@@ -3,12 +3,15 @@ package netagent
 import (
 	"encoding/binary"
 	"math/rand/v2"
+	"slices"
 )
 
 const (
 	protocolTCP, protocolUDP = 6, 17
 
 	smallestIPv4, smallestIPv6, smallestTCP, smallestUDP = 20, 40, 20, 8
+
+	tcpFlags, tcpChecksum = 13, 16 // their offsets
 )
 
 // splitIP returns the source and destination of an IPv4 or IPv6 packet, what follows its header,
@@ -30,7 +33,7 @@ func changeBit(packet []byte) bool {
 	var data, sum int // where they begin
 	switch {
 	case protocol == protocolTCP && len(segment) >= smallestTCP:
-		data, sum = int(segment[12]>>4)*4, 16
+		data, sum = int(segment[12]>>4)*4, tcpChecksum
 	case protocol == protocolUDP && len(segment) >= smallestUDP:
 		data, sum = smallestUDP, 6
 	}
@@ -38,6 +41,22 @@ func changeBit(packet []byte) bool {
 		return false
 	}
 	segment[data+rand.IntN(len(segment)-data)] ^= 1 << rand.IntN(8)
+	setChecksum(addresses, segment, protocol, sum)
+	return true
+}
+
+// asReset returns a copy of a TCP packet that breaks its connection.
+func asReset(packet []byte) []byte {
+	const reset = 4
+	packet = slices.Clone(packet)
+	addresses, segment, protocol := splitIP(packet)
+	segment[tcpFlags] = reset
+	setChecksum(addresses, segment, protocol, tcpChecksum)
+	return packet
+}
+
+// setChecksum corrects the checksum at the offset sum of a segment.
+func setChecksum(addresses, segment []byte, protocol byte, sum int) {
 	binary.BigEndian.PutUint16(segment[sum:], 0)
 	total := uint32(protocol) + uint32(len(segment))
 	total = addWords(addWords(total, addresses), segment)
@@ -46,7 +65,6 @@ func changeBit(packet []byte) bool {
 		right = 0xffff // in UDP, 0 means that there is no checksum
 	}
 	binary.BigEndian.PutUint16(segment[sum:], right)
-	return true
 }
 
 // addWords adds the 16-bit words of b in ones' complement.

@@ -16,6 +16,7 @@ import (
 // through the network. It knows new connections by their SYN.
 type hold struct {
 	most    int           // connections; 0: the hold is over
+	resets  bool          // it keeps no packets, but turns them into resets
 	kept    map[flow]bool // false: the connection is new
 	packets []packet      // in the order of their arrival
 	seen    cluster.Held
@@ -24,18 +25,18 @@ type hold struct {
 // flow is a connection from one source, by its ports.
 type flow struct{ from, to uint16 }
 
-// keeps reports whether the hold has taken a packet. It takes all of a connection from its first
+// claims reports whether a packet belongs to the hold. It gets all of a connection from its first
 // data on, so that its end does not pass them.
-func (h *hold) keeps(p packet) bool {
+func (h *hold) claims(p packet) bool {
 	_, segment, protocol := splitIP(p.payload)
 	if protocol != protocolTCP || len(segment) < smallestTCP {
 		return false
 	}
-	const flags, syn = 13, 2
+	const syn = 2
 	f := flow{binary.BigEndian.Uint16(segment), binary.BigEndian.Uint16(segment[2:])}
 	switch kept, known := h.kept[f]; {
 	case kept:
-	case segment[flags]&syn != 0:
+	case segment[tcpFlags]&syn != 0:
 		h.kept[f] = false
 		return false
 	case len(segment) <= int(segment[12]>>4)*4: // it has no data
@@ -47,8 +48,6 @@ func (h *hold) keeps(p packet) bool {
 		h.kept[f] = true
 		h.seen.Connections++
 	}
-	p.payload = nil // the kernel has it
-	h.packets = append(h.packets, p)
 	return true
 }
 
@@ -61,7 +60,7 @@ func (q *queue) setHolds() (err error) {
 	for _, l := range q.how {
 		wanted[l.source] = l.Hold > 0
 		if h := q.holds[l.source]; l.Hold > 0 && (h == nil || h.most == 0) {
-			q.holds[l.source] = &hold{most: l.Hold, kept: make(map[flow]bool)}
+			q.holds[l.source] = &hold{most: l.Hold, resets: l.Reset, kept: make(map[flow]bool)}
 		}
 	}
 	for source, h := range q.holds {
@@ -116,8 +115,15 @@ func (q *queue) countHeld() map[netip.Addr]cluster.Held {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	held := make(map[netip.Addr]cluster.Held)
+	sockets, err := tcpSockets()
 	for source, h := range q.holds {
-		held[source] = h.seen
+		seen := h.seen
+		for f, kept := range h.kept {
+			if h.resets && kept && err == nil && !established(sockets, f) {
+				seen.Closed++
+			}
+		}
+		held[source] = seen
 	}
 	return held
 }

@@ -134,6 +134,7 @@ type Impairment struct {
 	Jitter  time.Duration `json:"jitter_ns,omitempty"`
 	Corrupt float64       `json:"corrupt,omitempty"` // the share in which a bit changes
 	Hold    int           `json:"hold,omitempty"`    // as in cluster.Impairment
+	Reset   bool          `json:"reset,omitempty"`   // likewise
 }
 
 // Probe asks the agent to send datagrams to other agents. These report directly to schism what

@@ -99,14 +99,21 @@ func (q *queue) serve() {
 func (q *queue) take(held *packets, p packet) {
 	q.mu.Lock()
 	i := q.how[p.queue]
-	kept := i.Hold > 0 && q.holds[i.source].keeps(p)
-	q.mu.Unlock()
+	h := q.holds[i.source]
+	claimed := i.Hold > 0 && h.claims(p)
+	kept := claimed && !h.resets
 	if kept {
-		return
+		h.packets = append(h.packets, packet{queue: p.queue, id: p.id}) // the kernel has its payload
 	}
-	if i.Corrupt > 0 && rand.Float64() < i.Corrupt && changeBit(p.payload) {
+	q.mu.Unlock()
+	switch {
+	case kept:
+		return
+	case claimed:
+		p.payload = asReset(p.payload)
+	case i.Corrupt > 0 && rand.Float64() < i.Corrupt && changeBit(p.payload):
 		p.payload = append([]byte(nil), p.payload...)
-	} else {
+	default:
 		p.payload = nil // the kernel has it
 	}
 	p.due = time.Now().Add(i.Delay)

@@ -19,12 +19,10 @@ import (
 // urgent pointer. Receivers ignore that field unless the flag URG is set, and a translation of
 // addresses keeps it.
 
-// Offsets in a TCP header, and the flag URG.
+// The offset of the urgent pointer in a TCP header, and the flag URG.
 const (
-	tcpFlags    = 13
-	tcpChecksum = 16
-	tcpUrgent   = 18
-	flagUrgent  = 0x20
+	tcpUrgent  = 18
+	flagUrgent = 0x20
 )
 
 // sign is called once, before the first fault. All agents get the same list.

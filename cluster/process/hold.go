@@ -6,27 +6,29 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/internal/tcprelay"
 	"schism/internal/wait"
 )
 
 // hold keeps the data of old connections in one direction between two nodes, until it is over.
 type hold struct {
-	began time.Time
-	most  int // connections
-	over  chan struct{}
+	began  time.Time
+	most   int  // connections
+	resets bool // as in cluster.Impairment
+	over   chan struct{}
 
 	mu   sync.Mutex
 	seen cluster.Held
 }
 
 // setHold begins a hold of some connections, unless there is one. With 0, it ends the hold.
-func (g *gate) setHold(connections int) {
+func (g *gate) setHold(connections int, resets bool) {
 	h := g.hold.Load()
 	switch active := h != nil && !wait.Over(h.over); {
 	case active && connections == 0:
 		close(h.over)
 	case !active && connections > 0:
-		g.hold.Store(&hold{began: time.Now(), most: connections, over: make(chan struct{})})
+		g.hold.Store(&hold{began: time.Now(), most: connections, resets: resets, over: make(chan struct{})})
 	}
 }
 
@@ -49,21 +51,33 @@ func (h *hold) keeps(p *pipe) bool {
 func (p *pipe) passLate(h *hold, b []byte) bool {
 	p.late.Store(true)
 	defer p.late.Store(false)
+	if h.resets {
+		p.gate.pass(p.done, instant(), func() { tcprelay.Reset(p.dst) })
+		h.count(cluster.Held{Closed: 1})
+	}
 	select {
 	case <-h.over:
 	case <-p.done:
 		return false
 	}
+	if h.resets {
+		p.back.pass(p.done, instant(), func() { tcprelay.Reset(p.src) })
+		return false
+	}
 	open := !p.twin.ended.Load()
 	goesOn := p.pass(b, p.deliver)
-	h.mu.Lock()
-	defer h.mu.Unlock()
 	if open && goesOn {
-		h.seen.Delivered++
+		h.count(cluster.Held{Delivered: 1})
 	} else {
-		h.seen.Closed++
+		h.count(cluster.Held{Closed: 1})
 	}
 	return goesOn
+}
+
+func (h *hold) count(more cluster.Held) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.seen = h.seen.Plus(more)
 }
 
 // CountHeld implements cluster.HoldCounter.

@@ -53,7 +53,7 @@ func (n *network) impair(links map[cluster.Link]cluster.Impairment) error {
 		g.throttle.set(links[l].Rate)
 		g.lag.set(links[l].Delay, links[l].Jitter)
 		g.noise.set(links[l].Corrupt)
-		g.setHold(links[l].Hold)
+		g.setHold(links[l].Hold, links[l].Reset)
 	}
 	return nil
 }

@@ -41,6 +41,8 @@ nemesis:
       - {until: leader, within: 2m}
       - {late-data: {links: leader->rest}, for: 1s}
       - {until: leader, within: 2m}
+      - {disconnect: {links: leader->rest}, for: 1s}
+      - {until: leader, within: 2m}
       - {corrupt: {of: 20%, links: leader<->rest}, for: 300ms}
       - {until: leader, within: 2m}
       - {kill: leader, for: 300ms}

@@ -23,7 +23,7 @@ type sign struct {
 // groups are names for several kinds of faults.
 var groups = map[string]string{
 	"any-cut":        "partition|one-way|cut",
-	"any-network":    "any-cut|loss|delay|rate-limit|corrupt|late-data",
+	"any-network":    "any-cut|loss|delay|rate-limit|corrupt|late-data|disconnect",
 	"any-power-loss": "power-loss|torn-power-loss",
 	"any-disk":       "any-power-loss|full-disk|broken-disk|disk-error",
 	"any-restart":    "any-disk|kill|shutdown|restart|rolling-restart|upgrade|replace",
