@@ -53,7 +53,7 @@ func TestAtEachCall(t *testing.T) {
 	}
 	for recipe, want := range map[string]string{
 		"in-maintenance": "kill after rename, kill after unlink",
-		"failing-calls":  "broken-disk before rename, broken-disk before unlink",
+		"failing-calls":  "disk-error before rename, disk-error before unlink",
 	} {
 		var got []string
 		byRecipe(t, s, recipe, l, 1).Nemesis.Each(func(task *nemesis.Step) {
