@@ -78,8 +78,9 @@ func (l *experience) measure(one draw.Run, past *history.History) string {
 	return ""
 }
 
-// learn notes why a run of the search was vacuous, and whether its workload fails by itself.
-func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
+// learn notes why a run of the search was vacuous, and whether its workload fails by itself. ease is
+// the Ease at the start of the run.
+func (h *hunt) learn(s *scenario.Scenario, r *checker.Result, ease int) {
 	l := &h.state.Learned
 	for _, name := range union([]string{s.Workload.Name}, faults(s)) {
 		countOne(&l.Used, name)
@@ -96,6 +97,9 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result) {
 	starved, culprit := blame(s, r)
 	if culprit != "" {
 		countOne(&l.InVain, culprit)
+	}
+	if ease != l.Ease { // the run says nothing about the present load
+		return
 	}
 	l.Calm++
 	switch {

@@ -38,7 +38,7 @@ func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
 		default:
 			r.Verdict = checker.Valid
 		}
-		if h.learn(s.Scenario, r); r.Verdict == checker.Vacuous {
+		if h.learn(s.Scenario, r, h.state.Learned.Ease); r.Verdict == checker.Vacuous {
 			why = append(why, whyVacuous(r))
 		}
 	}
@@ -49,6 +49,7 @@ func TestHunt_LearnsFromVacuousRuns(t *testing.T) {
 }
 
 // A lower load costs the bursts of 30 runs, so one unlucky run among good ones does not cause it.
+// Runs that starve side by side lower it only once.
 func TestHunt_KeepsProvenLoad(t *testing.T) {
 	in := few(t, "name: store", "kill")
 	s, err := in.Parse()
@@ -59,10 +60,12 @@ func TestHunt_KeepsProvenLoad(t *testing.T) {
 		'.': {Verdict: checker.Valid},
 		'x': {Verdict: checker.Vacuous, Stats: checker.Stats{OK: 1}, Worth: []checker.Worth{{Code: checker.CodeNoSuccess}}},
 	}
-	for runs, want := range map[string]int{"..x": 1, ".........x": 0, ".........x..x": 1, ".........x.........x": 0} {
+	for runs, want := range map[string]int{
+		"..x": 1, "xxxx": 1, ".........x": 0, ".........x..x": 1, ".........x.........x": 0,
+	} {
 		h := &hunt{Space: in, o: options(t, 1), state: new(State)}
 		for _, r := range runs {
-			h.learn(s, results[r])
+			h.learn(s, results[r], 0) // they all began at full load
 		}
 		if got := h.state.Learned.Ease; got != want {
 			t.Errorf("after %s, the ease is %d, want %d", runs, got, want)
@@ -183,7 +186,7 @@ func TestHunt_SlowRecovery(t *testing.T) {
 		}
 		steps := s.Nemesis[0].Steps
 		waits = append(waits, steps[len(steps)-1].For-s.Workload.Timeout)
-		h.learn(s.Scenario, &checker.Result{Verdict: verdict, Worth: late})
+		h.learn(s.Scenario, &checker.Result{Verdict: verdict, Worth: late}, 0)
 		h.state.Learned.Pace.learnRecovery([]time.Duration{1, 1, 1, 9, 1}[i] * time.Second)
 	}
 	const s = time.Second

@@ -156,7 +156,7 @@ func TestOpening_FailingWorkload(t *testing.T) {
 		clear(h.openings)
 		if strings.HasSuffix(one.Workload.Name, "append") {
 			lists++
-			h.learn(one.Scenario, &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "G2"}}})
+			h.learn(one.Scenario, &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: "G2"}}}, 0)
 		}
 	}
 	if lists != 2 {

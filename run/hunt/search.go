@@ -75,7 +75,8 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		on.played = sync.OnceFunc(func() { h.opened(n, one) })
 		defer on.played()
 	}
-	h.locked(func() { h.running[n] = one.Recipe.Name })
+	var ease int
+	h.locked(func() { h.running[n], ease = one.Recipe.Name, h.state.Learned.Ease })
 	earlier, began := on.runs, time.Now()
 	r, again, err := h.playUnlessStuckAgain(ctx, n, one, on)
 	h.ahead.Add(int64(time.Since(began)))
@@ -102,7 +103,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		if err != nil {
 			failures = h.failures + 1
 		} else {
-			h.learn(s, r)
+			h.learn(s, r, ease)
 			h.state.Learned.Moments.learn(s, history.RunDir(h.runDir(n)))
 			h.state.Learned.Pace.learnLatency(past)
 		}
