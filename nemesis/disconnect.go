@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"time"
 
+	"schism/clock"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
@@ -41,9 +43,17 @@ func (f *Disconnect) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 // breakConnections is the strike of Disconnect: a hold whose data never arrives.
 type breakConnections struct{ holdData }
 
-// Bites checks that a receiver has lost a connection.
+// silenceBound is how long a disconnect waits for data. Some links carry only a rare heartbeat.
+const silenceBound = 12 * time.Second
+
+// Bites waits until a receiver has lost a connection.
 func (s *breakConnections) Bites(ctx context.Context, _ *Env) (bool, string, error) {
 	held, err := s.count(ctx, s.links)
+	for began := clock.Now(ctx); err == nil && held.Closed == 0 && ctx.Err() == nil &&
+		clock.Since(ctx, began) < silenceBound; {
+		clock.Sleep(ctx, gonePoll)
+		held, err = s.count(ctx, s.links)
+	}
 	if held.Connections == 0 {
 		return false, noOldData, err
 	}

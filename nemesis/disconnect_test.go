@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"schism/cluster"
 )
@@ -22,6 +23,20 @@ func TestDisconnect(t *testing.T) {
 				"nemesis: [{at: 1s, for: 1s, disconnect: {links: leader->rest}}]")
 			if got := rec.lives()[1]; !slices.Equal(got, []string{"start", "active", proof, "end", "healed=true"}) {
 				t.Errorf("%+v: %v", during, got)
+			}
+		})
+	}
+}
+
+func TestDisconnect_WaitsForData(t *testing.T) {
+	for silence, proof := range map[time.Duration]string{10 * time.Second: "proof=true", time.Hour: "proof=false"} {
+		synctest.Test(t, func(t *testing.T) {
+			broken := cluster.Held{Connections: 1, Closed: 1}
+			w := &holdingWorld{world: newWorld(), during: broken, after: broken, silentUntil: time.Now().Add(silence)}
+			rec := playIn(t.Context(), t, &Env{Cluster: w}, fixedLeader("n2"),
+				"nemesis: [{at: 1s, for: 1s, disconnect: {links: leader->rest}}]")
+			if got := rec.lives()[1]; !slices.Equal(got, []string{"start", "active", proof, "end", "healed=true"}) {
+				t.Errorf("after %v of silence: %v", silence, got)
 			}
 		})
 	}

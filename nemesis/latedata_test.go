@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"schism/cluster"
 	"schism/history"
@@ -16,6 +17,7 @@ type holdingWorld struct {
 	*world
 	during, after cluster.Held
 	holds         bool
+	silentUntil   time.Time
 }
 
 func (w *holdingWorld) Impair(_ context.Context, links map[cluster.Link]cluster.Impairment) error {
@@ -24,6 +26,9 @@ func (w *holdingWorld) Impair(_ context.Context, links map[cluster.Link]cluster.
 }
 
 func (w *holdingWorld) CountHeld(context.Context) (map[cluster.Link]cluster.Held, error) {
+	if time.Now().Before(w.silentUntil) {
+		return nil, nil
+	}
 	if w.holds {
 		return map[cluster.Link]cluster.Held{link("n2", "n1"): w.during}, nil
 	}

@@ -85,7 +85,7 @@ type arrival struct {
 // agent is the state of the main loop. Only the goroutine of the loop uses it, except for say.
 type agent struct {
 	firewall  firewall
-	held      func() map[netip.Addr]cluster.Held // counts for CountHeld
+	held      func() (map[netip.Addr]cluster.Held, error) // counts for CountHeld
 	processes processes
 	prober    prober
 	clocks    wallClocks
@@ -209,7 +209,7 @@ func (a *agent) do(req Request) (answer Message, err error) {
 	case Count:
 		answer.Dropped, err = a.firewall.dropped()
 	case CountHeld:
-		answer.Held = a.held()
+		answer.Held, err = a.held()
 	case Meter:
 		err = meter(req.During, func(bytes map[netip.Addr]uint64) { a.say(Message{ID: req.ID, Received: bytes}) })
 	case Send:

@@ -111,19 +111,22 @@ func established(sockets string, f flow) bool {
 	return false
 }
 
-func (q *queue) countHeld() map[netip.Addr]cluster.Held {
+func (q *queue) countHeld() (map[netip.Addr]cluster.Held, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	held := make(map[netip.Addr]cluster.Held)
 	sockets, err := tcpSockets()
+	if err != nil {
+		return nil, err
+	}
 	for source, h := range q.holds {
 		seen := h.seen
 		for f, kept := range h.kept {
-			if h.resets && kept && err == nil && !established(sockets, f) {
+			if h.resets && kept && !established(sockets, f) {
 				seen.Closed++
 			}
 		}
 		held[source] = seen
 	}
-	return held
+	return held, nil
 }
