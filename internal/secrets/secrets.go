@@ -118,7 +118,11 @@ func Archive(out *tar.Writer, h *tar.Header, in io.Reader) (masked bool, err err
 			return masked, err
 		}
 		left -= n
-		found, size := find(unwritten.String()), unwritten.Len()
+		var found []span
+		if reach > 0 {
+			found = find(unwritten.String())
+		}
+		size := unwritten.Len()
 		if left > 0 {
 			size -= reach // a secret may go on in the next block
 		}

@@ -30,7 +30,8 @@ func SaveData(
 		return nil, nil, err
 	}
 	a := &archive{file: file, limit: limit, buffer: bufio.NewWriter(nil)}
-	a.zipped, _ = gzip.NewWriterLevel(nil, gzip.BestSpeed) // the level is valid
+	a.zipped.out = a.buffer
+	a.zipped.member, _ = gzip.NewWriterLevel(nil, gzip.BestSpeed) // the level is valid
 	// Many logs are allocated ahead, and shrink to almost nothing. So a file may be several times as
 	// large as the room that is left, until one has not fitted.
 	shrinks := int64(8)
@@ -39,7 +40,7 @@ func SaveData(
 		if h.Size/shrinks <= limit-a.size {
 			h.Uname, h.Gname = "", ""
 			err = a.add(func(out *tar.Writer) (err error) {
-				hadSecret, err = secrets.Archive(out, h, in)
+				hadSecret, err = secrets.Archive(out, h, skipHole(in, h.Size))
 				return cmp.Or(err, out.Flush())
 			})
 			if err != nil {
@@ -64,20 +65,19 @@ const endSize = 1024
 
 var errNoRoom = errors.New("the archive is full")
 
-// archive is a tar.gz with a gzip member for each entry, so it can drop one that is half written.
+// archive is a tar.gz whose entries share no gzip member, so it can drop one that is half written.
 type archive struct {
 	file        *os.File
 	size, limit int64
 	buffer      *bufio.Writer
-	zipped      *gzip.Writer
+	zipped      zipper
 }
 
-// add appends a member, or nothing if there is an error.
+// add appends an entry, or nothing if there is an error.
 func (a *archive) add(write func(*tar.Writer) error) error {
 	before := a.size
 	a.buffer.Reset(a)
-	a.zipped.Reset(a.buffer)
-	err := cmp.Or(write(tar.NewWriter(a.zipped)), a.zipped.Close(), a.buffer.Flush())
+	err := cmp.Or(write(tar.NewWriter(&a.zipped)), a.zipped.endMember(), a.buffer.Flush())
 	if err != nil {
 		a.size = before
 	}
