@@ -10,7 +10,7 @@ import (
 // Copy reads from src into buf, and calls write with the data until write returns false or src
 // ends. It returns the function that ends dst as src has ended: with a half-close or with a reset.
 // That is nil if write gave up, or if we have closed src ourselves.
-func Copy(dst, src *net.TCPConn, buf []byte, write func([]byte) bool) (end func()) {
+func Copy(dst *net.TCPConn, src io.Reader, buf []byte, write func([]byte) bool) (end func()) {
 	for {
 		n, err := src.Read(buf) // an error of TCP comes without data
 		switch {

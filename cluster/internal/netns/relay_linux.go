@@ -78,8 +78,8 @@ func (f forward) accept(l *net.TCPListener, refused func()) {
 
 // carry passes on one direction of a connection, and also how it ends.
 func carry(from, to *net.TCPConn) {
-	end := tcprelay.Copy(to, from, make([]byte, 16<<10), func(b []byte) bool {
-		_, err := to.Write(b)
+	end := tcprelay.Copy(to, rawConn{from}, make([]byte, 16<<10), func(b []byte) bool {
+		_, err := rawConn{to}.Write(b)
 		return err == nil // after an error, the other direction may still have an answer
 	})
 	if end != nil {
