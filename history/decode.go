@@ -1,6 +1,10 @@
 package history
 
-import "unicode/utf8"
+import (
+	"bytes"
+	"encoding/json"
+	"unicode/utf8"
+)
 
 // decoder turns lines into events. Nearly all lines look as the Recorder writes them: the fields in
 // a fixed order, no white space, no escapes. The decoder scans these by hand, which is several
@@ -52,7 +56,7 @@ func (d *decoder) plain(line []byte, e *Event) bool {
 	s.want(`,"value":`)
 	e.Value = d.value(s.value())
 	if s.may(`,"error":`) {
-		e.Error = d.text(s.text())
+		e.Error = d.text(s.escapedText())
 	}
 	if s.may(`,"found":`) {
 		e.Found = d.value(s.value())
@@ -155,6 +159,20 @@ func (s *scan) text() []byte {
 	s.want(`"`)
 	s.ok = s.ok && (ascii || utf8.Valid(text))
 	return text
+}
+
+// escapedText is like text, but also reads escapes. Each error of Go's HTTP client has some.
+func (s *scan) escapedText() []byte {
+	before := *s
+	if text := s.text(); s.ok || !before.ok {
+		return text
+	}
+	*s = before
+	var text string
+	in := json.NewDecoder(bytes.NewReader(s.line[s.pos:]))
+	s.ok = in.Decode(&text) == nil
+	s.pos += int(in.InputOffset())
+	return []byte(text)
 }
 
 // value reads null, a boolean, an integer, a string without escapes, or a list of these.

@@ -100,6 +100,7 @@ func TestDecode_PlainScan(t *testing.T) {
 		complete(2, Info, Read, "schlüssel", Encode([]any{1, "a", nil, true, []int{2, 3}})),
 		Event{Process: Observer, Kind: Info, F: RoleChange, Node: "n1"},
 		Event{Process: Nemesis, Kind: Info, F: Incident, Error: "the dead man fired"},
+		Event{Process: Nemesis, Kind: Info, F: Incident, Error: "Post \"http://n1\":\n refused"},
 	)
 	text, err := os.ReadFile(path)
 	if err != nil {
