@@ -25,9 +25,10 @@ import (
 type calls struct {
 	mu     sync.Mutex
 	trap   cluster.DiskTrap
-	caught *hold            // nil: the trap has caught nothing yet
-	failed cluster.DiskCall // the first call that a trap with Fail has refused
-	counts map[string]int   // by the kind of the call
+	caught *hold             // nil: the trap has caught nothing yet
+	failed cluster.DiskCall  // the first call that a trap with Fail has refused
+	counts map[string]int    // by the kind of the call
+	globs  map[string]string // of recent files
 }
 
 // hold is a trap that has caught a call.
@@ -117,9 +118,9 @@ func inData(file string) string {
 
 // arrive counts a call, and returns what holds it, or nil. after means that it must take effect.
 func (c *calls) arrive(call cluster.DiskCall) (h *hold, after, fails bool) {
-	kind := call.Name + " " + logline.Glob(call.File)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	kind := call.Name + " " + c.glob(call.File)
 	if c.counts == nil {
 		c.counts = make(map[string]int)
 	}
@@ -148,6 +149,17 @@ func (c *calls) arrive(call cluster.DiskCall) (h *hold, after, fails bool) {
 	c.caught = &hold{call: call}
 	c.caught.over, c.caught.release = context.WithTimeout(context.Background(), cluster.LongestHold)
 	return c.caught, t.After, false
+}
+
+// glob returns the kind of a file. Finding that anew would take as long as a write.
+func (c *calls) glob(file string) string {
+	if c.globs == nil || len(c.globs) > mostKinds {
+		c.globs = make(map[string]string)
+	}
+	if c.globs[file] == "" {
+		c.globs[file] = logline.Glob(file)
+	}
+	return c.globs[file]
 }
 
 // matches reports whether the end of a path fits a pattern.

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"strings"
+	"sync"
 
 	"schism/cluster"
 )
@@ -115,14 +116,18 @@ func (q *queue) countHeld() (map[netip.Addr]cluster.Held, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	held := make(map[netip.Addr]cluster.Held)
-	sockets, err := tcpSockets()
-	if err != nil {
-		return nil, err
-	}
+	table := sync.OnceValues(tcpSockets) // the kernel walks the sockets of the whole machine for it
 	for source, h := range q.holds {
 		seen := h.seen
 		for f, kept := range h.kept {
-			if h.resets && kept && !established(sockets, f) {
+			if !h.resets || !kept {
+				continue
+			}
+			sockets, err := table()
+			if err != nil {
+				return nil, err
+			}
+			if !established(sockets, f) {
 				seen.Closed++
 			}
 		}

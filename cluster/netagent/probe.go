@@ -139,7 +139,15 @@ func (p *udpProber) tally(nonce string) map[string]cluster.Arrivals {
 // background.
 func (p *udpProber) send(probe Probe) error {
 	began := time.Now()
-	if err := p.round(probe); err != nil {
+	datagram, err := probe.datagram()
+	if err != nil {
+		return err
+	}
+	around, err := onEachInterface(probe.Around)
+	if err != nil {
+		return err
+	}
+	if err := p.round(datagram, probe.To, around); err != nil {
 		return err
 	}
 	go func() {
@@ -148,7 +156,7 @@ func (p *udpProber) send(probe Probe) error {
 			// shorter.
 			time.Sleep(time.Duration(i+1)*probe.Every - time.Since(began))
 			// Later rounds only repeat the first one. An error now has the same effect as a lost datagram.
-			if p.round(probe) != nil {
+			if p.round(datagram, probe.To, around) != nil {
 				return
 			}
 		}
@@ -169,25 +177,30 @@ func (p Probe) datagram() ([]byte, error) {
 	return b, err
 }
 
-func (p *udpProber) round(probe Probe) error {
-	datagram, err := probe.datagram()
-	if err != nil {
-		return err
+// onEachInterface returns the addresses with each zone, and each only once. Only those of IPv6 have
+// a zone.
+func onEachInterface(addresses []netip.AddrPort) (map[netip.AddrPort]bool, error) {
+	if len(addresses) == 0 {
+		return nil, nil
 	}
-	for _, to := range probe.To {
+	interfaces, err := net.Interfaces()
+	all := make(map[netip.AddrPort]bool)
+	for _, to := range addresses {
+		for _, i := range interfaces {
+			all[netip.AddrPortFrom(to.Addr().WithZone(i.Name), to.Port())] = true
+		}
+	}
+	return all, err
+}
+
+func (p *udpProber) round(datagram []byte, ways []netip.AddrPort, around map[netip.AddrPort]bool) error {
+	for _, to := range ways {
 		if _, err := p.socket.WriteToUDPAddrPort(datagram, to); err != nil {
 			return fmt.Errorf("cannot send a probe to %v: %w", to, err)
 		}
 	}
-	for _, to := range probe.Around {
-		interfaces, err := net.Interfaces()
-		if err != nil {
-			return err
-		}
-		for _, i := range interfaces {
-			// A failure here means that there is no such way. Only IPv6 addresses have a zone.
-			p.socket.WriteToUDPAddrPort(datagram, netip.AddrPortFrom(to.Addr().WithZone(i.Name), to.Port()))
-		}
+	for to := range around {
+		p.socket.WriteToUDPAddrPort(datagram, to) // a failure means that there is no such way
 	}
 	return nil
 }

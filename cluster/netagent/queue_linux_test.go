@@ -23,7 +23,7 @@ func TestQueue(t *testing.T) {
 	if target := os.Getenv(envTarget); target != "" {
 		probe := Probe{Nonce: "abc", From: "n1", To: []netip.AddrPort{netip.MustParseAddrPort(target)}, Tally: true}
 		for range probes {
-			if err := newProber(t).round(probe); err != nil {
+			if err := newProber(t).send(probe); err != nil {
 				t.Fatal(err)
 			}
 		}
