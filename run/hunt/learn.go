@@ -78,8 +78,8 @@ func (l *experience) measure(one draw.Run, past *history.History) string {
 	return ""
 }
 
-// learn notes why a run of the search was vacuous, and whether its workload fails by itself. ease is
-// the Ease at the start of the run.
+// learn notes why a run of the search was vacuous, and whether its workload fails by itself. ease
+// is the Ease at the start of the run.
 func (h *hunt) learn(s *scenario.Scenario, r *checker.Result, ease int) {
 	l := &h.state.Learned
 	for _, name := range union([]string{s.Workload.Name}, faults(s)) {
