@@ -19,15 +19,22 @@ type connection struct {
 	hangUp func()
 }
 
-// connectAhead connects the asks with which some steps begin. Later ones may need a connection that
-// the fault has not broken. first is the number of the first step.
+// connectAhead connects the asks with which some steps begin, also those after short waits. Later
+// ones may need a connection that the fault has not broken. first is the number of the first step.
 func (r *round) connectAhead(ctx context.Context, steps []Step, first int) {
 	const limit = 5 * time.Second // another fault may have frozen the node
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	connector, can := r.n.Env.Asker.(Connector)
 	r.hangUp()
-	for i := 0; can && i < len(steps) && steps[i].Ask != nil; i++ {
+	var waited time.Duration
+	for i := 0; can && i < len(steps) && waited < time.Second; i++ {
+		if s := steps[i]; s.Fault != nil || s.End != "" || s.Until != (Condition{}) {
+			return
+		} else if s.Ask == nil {
+			waited += s.For
+			continue
+		}
 		chosen, err := r.n.picker(&steps[i], r.random(first+i)).Groups(ctx, []Group{{steps[i].Ask.At}})
 		if err != nil { // the step itself tries again
 			return

@@ -27,6 +27,20 @@ func (s *slowAsker) Ask(q Question, again func(Reply) bool) error {
 	return s.fakeAsker.Ask(q, again)
 }
 
+// The start of a client program would make a short fault much longer than planned.
+func TestAsk_ConnectsBeforeShortWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, s := newWorld(), &slowAsker{fakeAsker: fakeAsker{began: time.Now()}, connects: time.Second}
+		const steps = "{wait: 600ms}, {ask: {f: read, key: x, at: n1}}"
+		rec := playIn(t.Context(), t, &Env{Cluster: w, Health: w, Asker: s}, fixedLeader("n2"),
+			"nemesis: [{at: 1s, partition: leader, at-once: true, meanwhile: ["+steps+", "+steps+"]}]")
+		struck, heard := rec.at[0].Sub(s.began), strings.Join(s.heard, "; ")
+		if struck != 2*time.Second || heard != "2.6s 0 read x at n1; 4.2s 1 read x at n1" {
+			t.Errorf("the fault struck at %v, and the asks were %q", struck, heard)
+		}
+	})
+}
+
 func TestAsk_ConnectsBeforeTheFault(t *testing.T) {
 	const ask = "{ask: {f: read, key: x, at: nodes of a, expect: ok}}"
 	for name, c := range map[string]struct {
