@@ -20,6 +20,7 @@ steps:
                   - {until: leader changed, within: $patience}
                   - ask: {f: write, key: x, at: leader}
                   - ask: {f: read, key: x, at: nodes of old, retry: none, background: true}
+                  - wait: 500ms # a client program must start first
               - wait: 50ms
               - end: late
               - wait: $beats(0.33)
