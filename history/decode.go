@@ -7,8 +7,8 @@ import (
 )
 
 // decoder turns lines into events. Nearly all lines look as the Recorder writes them: the fields in
-// a fixed order, no white space, no escapes. The decoder scans these by hand, which is several
-// times as fast as encoding/json. It leaves all other lines to encoding/json. The fuzz test
+// a fixed order, no white space, escapes only in errors. The decoder scans these by hand, which is
+// several times as fast as encoding/json. It leaves all other lines to encoding/json. The fuzz test
 // compares the two.
 //
 // A history repeats only a few texts (operations, nodes, keys), so the decoder keeps one copy of
