@@ -39,6 +39,9 @@ type Ask struct {
 	// are over. At least one answer must be the expected one. Only reads can be repeated, because each
 	// write needs a value of its own.
 	Repeat bool `yaml:"repeat,omitempty"`
+	// Connection names a connection that stays open after an ok, for the next Ask with this name and
+	// node. A frozen node accepts no new session, but a request can wait in an old one.
+	Connection string `yaml:"connection,omitempty"`
 }
 
 // Question is an operation that is ready to be sent.
@@ -52,6 +55,8 @@ type Question struct {
 	Timeout time.Duration
 	// EveryKey asks for the reads that Ask.EveryKey describes. The reply is that to the last one.
 	EveryKey bool
+	// Connection is that of the Ask. If it is set, the operation has one attempt.
+	Connection string
 }
 
 // Reply is the outcome of an operation: ok, fail or info. Error is the reason for fail and info.
@@ -153,7 +158,8 @@ func (r *round) ask(ctx context.Context, step Step, number int) error {
 }
 
 func (r *round) question(ctx context.Context, a *Ask, number int) (Question, error) {
-	q := Question{F: a.F, Key: a.Key, Name: a.Name, Retry: a.Retry, Timeout: a.Timeout, EveryKey: a.EveryKey}
+	q := Question{F: a.F, Key: a.Key, Name: a.Name, Retry: a.Retry, Timeout: a.Timeout, EveryKey: a.EveryKey,
+		Connection: a.Connection}
 	if ctx.Err() != nil {
 		return q, errors.New("the run ended before it was sent")
 	}

@@ -31,7 +31,7 @@ func (r *round) connectAhead(ctx context.Context, steps []Step, first int) {
 	for i := 0; can && i < len(steps) && waited < time.Second; i++ {
 		if s := steps[i]; s.Fault != nil || s.End != "" || s.Until != (Condition{}) {
 			return
-		} else if s.Ask == nil {
+		} else if s.Ask == nil || s.Ask.Connection != "" {
 			waited += s.For
 			continue
 		}

@@ -68,9 +68,12 @@ func (a *asker) Connect(ctx context.Context, node string) (_ nemesis.Asker, hang
 
 // Ask sends the operation to the system and records it. After an answer that leaves the outcome
 // open, the next repetition has a new connection, as in the workload.
-func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
+func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) (err error) {
 	w := a.pool.s.Workload
 	mode, timeout := a.pool.retryMode(q.Retry), cmp.Or(q.Timeout, w.Timeout)
+	if q.Connection != "" {
+		mode = workload.RetryNone
+	}
 	var session uint64
 	if q.F != history.Read && mode != "" && mode != workload.RetryNone {
 		session = <-a.sessions // newAsker has opened one for each operation
@@ -82,19 +85,29 @@ func (a *asker) Ask(q nemesis.Question, again func(nemesis.Reply) bool) error {
 		workload.Prepare(context.Background(), client)
 		return client
 	}
-	client := connect()
-	defer func() { client.Close() }()
+	client := a.pool.kept.take(q)
+	if client == nil {
+		client = connect()
+	}
+	var answer workload.Answer
+	defer func() {
+		if q.Connection != "" && answer.Kind == history.OK {
+			a.pool.kept.keep(q, client)
+		} else {
+			client.Close()
+		}
+	}()
 	op := workload.Op{
 		F: q.F, Key: q.Key, Model: a.pool.kind().Model, Value: q.Value, Name: q.Name,
 		Size: a.pool.size, Mixed: w.LargestValue > 0,
 	}
 	if q.EveryKey {
-		last, err := a.readAll(client, q, op, timeout)
-		again(nemesis.Reply{Kind: last.Kind, Error: last.Error})
+		answer, err = a.readAll(client, q, op, timeout)
+		again(nemesis.Reply{Kind: answer.Kind, Error: answer.Error})
 		return err
 	}
 	for {
-		answer, err := workload.Do(clientRecorder{a.pool}, client, q.Process, q.Node, op, timeout)
+		answer, err = workload.Do(clientRecorder{a.pool}, client, q.Process, q.Node, op, timeout)
 		if err != nil {
 			return fmt.Errorf("ask %s of %s at %s: %w", q.F, q.Key, q.Node, err)
 		}

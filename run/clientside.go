@@ -22,6 +22,7 @@ type clientPool struct {
 	session clients.Session
 	links   *nemesis.ClientLinks             // nil: no fault names the clients
 	unfit   atomic.Pointer[cluster.Incident] // what clients did wrong before the history begins
+	kept    keptClients
 
 	// connect sets these.
 	wrote     bool // clients have written, or are about to

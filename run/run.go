@@ -327,6 +327,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	struck := make(chan error, 1)
 	go func() {
 		err := faults.Run(running)
+		r.clients.kept.close()
 		if r.s.Cluster.GuessLeader {
 			r.health.GuessLeader(running, faults.Leaders)
 		}

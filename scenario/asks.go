@@ -38,6 +38,9 @@ func checkAsks(s *Scenario, d *strictyaml.Document) {
 		if a.Retry != "" {
 			checkKnown(d, "unknown retry mode %q", &a.Retry, workload.Retries(), a)
 		}
+		if a.Connection != "" && a.Retry != "" && a.Retry != string(workload.RetryNone) {
+			d.Errorf("leave retry out", []any{&a.Retry, a}, "a retry would leave the connection %q", a.Connection)
+		}
 		if a.Retry == string(workload.RetryFresh) && a.F != history.Read && kind.Name != "" {
 			refuseFresh(kind, []any{&a.Retry, a}, d)
 		}

@@ -374,6 +374,8 @@ func TestParse_ScriptErrors(t *testing.T) {
 		},
 		"an unknown key kind": {"f: append, key: x", "f: write, key: x",
 			"s.yaml:5:14: the workload append has no operation write (it has append, read)"},
+		"a retry on one connection": {"name: e}", "name: e, retry: fresh-identity, connection: c}",
+			`a retry would leave the connection "c"`},
 		"an unknown retry": {"name: e}", "name: e, retry: again}", `unknown retry mode "again"`},
 		"an unknown stop": {"duration: 5s", "duration: 5s, stop: after-fault",
 			`unknown value "after-fault" for stop (did you mean after-faults?)`},
