@@ -24,9 +24,14 @@ func (e *episode) pausedLeader() (all steps) {
 	e.propose("workload.timeout", e.lessons.shortTimeout()) // clients may hang at a node that forwards
 	for i, victim := range victims {
 		pause := e.strike("pause: %s", victim)
-		read := readAll(nodesOf(pause), 3*time.Second)
-		read[0].Ask.Background = true
-		inner := join(e.takeover(), read, read, read, wait(500*time.Millisecond))
+		// A new connection would need a handshake, and wait behind those of all other clients.
+		var reads steps
+		for _, connection := range []string{"a", "b", "c"} {
+			early, late := readAll(nemesis.Selector(victim), time.Second), readAll(nodesOf(pause), 3*time.Second)
+			early[0].Ask.Connection, late[0].Ask.Connection, late[0].Ask.Background = connection, connection, true
+			all, reads = join(all, early), join(reads, late)
+		}
+		inner := join(e.takeover(), reads, wait(200*time.Millisecond))
 		if e.can("partition") && i%2 == 0 {
 			inner = during(e.fault(isolating("partition"), nodesOf(pause)), inner, end(pause), wait(e.beats(unnoticed)))
 		}

@@ -105,6 +105,12 @@ func inGo() []*Recipe {
 			factor: rarerIfNodesAreEqual,
 			About: "The leader is cut off together with each node in turn. " +
 				"It shows answers that count twice, and learners or witnesses that count toward a majority."},
+		{Name: "paused-leader", Scope: Theme, Weight: 2, Needs: replicated, write: (*episode).pausedLeader,
+			About: "Reads wait at a frozen leader while the others elect a new one and write. " +
+				"It shows reads without a majority."},
+		{Name: "halfway", Scope: Theme, Weight: 2, Needs: elections, write: (*episode).halfway,
+			About: "A node crashes while it catches up, and must then elect a leader without the node that it " +
+				"was learning from. It shows a node that claims more than it has saved."},
 		{Name: "steady-leader", Scope: Theme, Weight: 2, Needs: elections, write: (*episode).steadyLeader,
 			About: "A follower falls far behind, and dies again and again while the same leader brings it back. " +
 				"It shows a leader that waits forever for the answer to a lost request or snapshot."},
@@ -114,15 +120,9 @@ func inGo() []*Recipe {
 		{Name: "each-leads", Scope: Theme, Weight: 1, Needs: replicated, write: (*episode).eachLeads,
 			About: "After some episodes, each node in turn becomes the leader, and all keys are read there. " +
 				"It shows a follower with a wrong log, where only the leader answers."},
-		{Name: "halfway", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).halfway,
-			About: "A node crashes while it catches up, and must then elect a leader without the node that it " +
-				"was learning from. It shows a node that claims more than it has saved."},
 		{Name: "strangers", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).strangers,
 			About: "A node misses changes of the members, and is needed as soon as it is back. " +
 				"It shows nodes that refuse a vote or a leader because their list of members is old."},
-		{Name: "paused-leader", Scope: Theme, Weight: 2, Needs: replicated, write: (*episode).pausedLeader,
-			About: "Reads wait at a frozen leader while the others elect a new one and write. " +
-				"It shows reads without a majority."},
 		{Name: "long-outage", Scope: Theme, Weight: 1, write: (*episode).longOutage, factor: rarerIfOutageIsLong,
 			About: "One fault outlasts the slowest time-out, or 30 s, and clients wait even longer. " +
 				"It shows requests that a node sends again, sessions that expire, and peers that give up."},

@@ -5,7 +5,7 @@ needs: [elections]
 set: {workload: {name: register, mix: {read: 3, write: 1}, keys: 1, timeout: 5s}}
 times: 4
 steps:
-  - ask: {f: read, key: x, at: leader, name: old} # names the leader
+  - ask: {f: read, key: x, at: leader, name: old, connection: reader} # a frozen node opens no session
   - delay: {by: $beats($(0.25|0.75|0.75)), links: leader->rest} # nodes may repeat requests
     meanwhile:
       - late-data: {links: rest->nodes of old}
@@ -19,8 +19,8 @@ steps:
                 meanwhile:
                   - {until: leader changed, within: $patience}
                   - ask: {f: write, key: x, at: leader}
-                  - ask: {f: read, key: x, at: nodes of old, retry: none, background: true}
-                  - wait: 500ms # a client program must start first
+                  - ask: {f: read, key: x, at: nodes of old, connection: reader, background: true}
+                  - wait: 100ms
               - wait: 50ms
               - end: late
               - wait: $beats(0.33)
