@@ -83,16 +83,21 @@ func (h *hunt) drawRun(n int) (one draw.Run, measured chan struct{}, err error) 
 	random := rand.New(rand.NewPCG(h.state.Seed+2, uint64(n)))
 	learned, l := &h.state.Learned, draw.Lessons{Turns: make(draw.Turns)}
 	var futile []string
+	var shunned bool
 	h.locked(func() {
+		shunned = h.shuns(n)
 		if random.IntN(seldom) > 0 {
 			futile = learned.seldomUsed()
 		}
 		maps.Copy(l.Turns, learned.Turns)
 		l.Startup, l.Slower, l.Seconds = learned.Startup, learned.Slower, h.state.secondsOfTurns()
 		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due(h.Shard)
-		l.Ease, l.Pace, l.Without = learned.Ease, draw.Pace(learned.Pace), append(h.avoided(random), futile...)
+		l.Ease, l.Pace, l.Without = learned.Ease, draw.Pace(learned.Pace), append(h.avoided(n, random), futile...)
 		l.Failing, l.Running, measured = learned.Failing, maps.Clone(h.openings), h.measured
 	})
+	if shunned {
+		return draw.Run{}, measured, nil
+	}
 	one, err = h.Draw(l, h.state.Seed, n)
 	if err == nil && one.Recipe.Name != draw.FullSpeed && slices.Contains(futile, one.Workload.Name) &&
 		h.Chooses("workload.name") {

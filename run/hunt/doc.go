@@ -38,6 +38,8 @@
 //   - Which faults and workloads test nothing. If more than a third of their runs are vacuous, only
 //     one run in 16 may still have them. The same holds for disks that can fail, if the system does
 //     not start on them.
+//   - With which values below vary the system gets stuck four times as often as with the others.
+//     They keep a quarter of their runs (stucksettings.go).
 //   - Which workloads are invalid at full speed. They wait until each recipe has had a turn.
 //   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that came just
 //     before it. Renames and truncates come first, then the rarest kinds (moments.go). Disk errors

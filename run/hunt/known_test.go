@@ -76,7 +76,7 @@ func TestKnown_Avoided(t *testing.T) {
 		h.state.Spent = spent
 		avoided := 0
 		for range 300 {
-			if slices.Contains(h.avoided(random), "pause") {
+			if slices.Contains(h.avoided(1, random), "pause") {
 				avoided++
 			}
 		}
@@ -94,7 +94,7 @@ func TestAvoided_ManyFindings(t *testing.T) {
 	}
 	random, kept := rand.New(rand.NewPCG(1, 1)), 0
 	for range 300 {
-		if !slices.Contains(h.avoided(random), "kill") {
+		if !slices.Contains(h.avoided(1, random), "kill") {
 			kept++
 		}
 	}

@@ -35,6 +35,8 @@ type experience struct {
 	// vacuous because of it.
 	Used   map[string]int `json:"used,omitempty"`
 	InVain map[string]int `json:"in_vain,omitempty"`
+	// Stuck says with which values of the settings below vary the system gets stuck.
+	Stuck stuckCounts `json:"stuck,omitempty"`
 	// Failing has the workloads that were invalid at full speed, without a failure.
 	Failing []string `json:"failing,omitempty"`
 	// Moments are the kinds of lines and calls that its runs have shown.
@@ -85,6 +87,7 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result, ease int) {
 	for _, name := range union([]string{s.Workload.Name}, faults(s)) {
 		countOne(&l.Used, name)
 	}
+	l.Stuck.add(s.Choice, proofOf(r, checker.NoRecovery) != nil)
 	if len(h.state.news(r)) > 0 && draw.LastRecipe(s.Nemesis) == draw.FullSpeed {
 		l.Failing = union(l.Failing, []string{s.Workload.Name})
 	}
@@ -173,17 +176,18 @@ func (l *experience) seldomUsed() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.InVain)), func(name string) bool { return !l.futile(name) })
 }
 
-// avoided returns kinds of faults without which known findings do not show. The more runs a finding
-// takes, the more often it is avoided. But a third of the runs keep a fault for other causes,
-// however many findings need it.
+// avoided returns kinds of faults without which known findings do not show in the nth run. The more
+// runs a finding takes, the more often it is avoided. But a third of the runs keep a fault for
+// other causes, however many findings need it.
 //
 // A finding of an earlier hunt gets that third only in the first half. A later run with its faults
 // and another anomaly would have no time to shrink, so the hunt could not say whether it is new.
-func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
+func (h *hunt) avoided(n int, random *rand.Rand) (kinds []string) {
 	runs := 0
-	for _, n := range h.state.Verdicts {
-		runs += n
+	for _, count := range h.state.Verdicts {
+		runs += count
 	}
+	stuckElsewhere := len(h.state.Learned.Stuck.blamed()) > 0 && !h.likelyStuck(n)
 	found, kept := h.state.causes(), make(map[string]bool)
 	for _, kind := range nemesis.KindNames() {
 		kept[kind] = random.IntN(3) == 0
@@ -195,7 +199,7 @@ func (h *hunt) avoided(random *rand.Rand) (kinds []string) {
 			needs = causes.OfFaults(causes.Essential(f.Has))
 		}
 		share := float64(len(f.Runs)+f.Again) / float64(runs)
-		if len(needs) == 0 || f.Known == "" && random.Float64() >= 6*share {
+		if len(needs) == 0 || f.Known == "" && (random.Float64() >= 6*share || stuckElsewhere && f.stuck()) {
 			continue
 		}
 		need := needs[random.IntN(len(needs))]

@@ -234,7 +234,8 @@ func showRuns(runs []int) string {
 // Doubt says why a hunt does not show that the system is sound, even without a finding. It is empty
 // if there is no such reason.
 func (s *State) Doubt() string {
-	return strings.TrimSpace(strings.Join(append(slices.Clone(s.Gaps), s.doubtOfRuns()), " "))
+	all := append(slices.Clone(s.Gaps), s.doubtOfRuns(), s.Learned.Stuck.doubt())
+	return strings.TrimSpace(strings.Join(slices.DeleteFunc(all, func(one string) bool { return one == "" }), " "))
 }
 
 func (s *State) doubtOfRuns() string {

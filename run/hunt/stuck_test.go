@@ -150,7 +150,7 @@ func TestStuck_AvoidedBeforeShrinking(t *testing.T) {
 	h, random := seenIn(t, system, "{pause: one, meanwhile: [{kill: n1, for: 1s}]}"), rand.New(rand.NewPCG(1, 2))
 	avoided := func() (kinds []string) {
 		for range 20 {
-			kinds = union(kinds, h.avoided(random))
+			kinds = union(kinds, h.avoided(1, random))
 		}
 		return kinds
 	}

@@ -49,6 +49,7 @@ func (h *hunt) playUnlessStuckAgain(ctx context.Context, n int, one draw.Run, cl
 func (h *hunt) countStuckAgain(n int, s *scenario.Scenario, f *Finding) error {
 	h.update(func() {
 		h.state.Learned.Moments.learn(s, history.RunDir(h.runDir(n)))
+		h.state.Learned.Stuck.add(s.Choice, true)
 		h.state.Verdicts[stuckAgain]++
 		f.Again++
 	})

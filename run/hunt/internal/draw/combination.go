@@ -6,6 +6,11 @@ import (
 	"slices"
 )
 
+// Choice returns the values that the nth run has for the settings below vary, by their paths.
+func (s *Space) Choice(seed uint64, n int) map[string]string {
+	return s.combinations[s.combination(seed, s.Shard.group((n-1)/GroupSize))]
+}
+
 // combination returns the combination of a group. Each one has its turn before any comes again, and
 // the next one is least like those before it. So a short hunt meets most pairs of values.
 func (s *Space) combination(seed uint64, group int) (next int) {
