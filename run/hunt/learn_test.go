@@ -77,7 +77,7 @@ func TestHunt_KeepsProvenLoad(t *testing.T) {
 func TestHunt_DoesNotStartOnDisks(t *testing.T) {
 	in := few(t, "name: store\ncluster: {nodes: 3}\nworkload: {name: register}", "kill", "power-loss", "full-disk")
 	synctest.Test(t, func(t *testing.T) {
-		h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: time.Minute, Seed: 1}
+		h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: 3 * time.Minute, Seed: 1}
 		h.play = func(_ context.Context, s *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
 			time.Sleep(time.Second)
 			if s.Nemesis.OnDisk() {
