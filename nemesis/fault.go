@@ -138,7 +138,7 @@ func Kinds() []Kind {
 			decodeFields[Disconnect], Form{StrainsLinks, 0, "{links: $nodes<->rest}"}, Traits{}},
 		{"disk-error", "make a few calls to a disk fail, without a restart: {at: leader, call: fsync, times: 1}",
 			decodeFields[DiskError], Form{StrainsNodes, 0, "{at: $nodes, call: $(write|fsync)}"},
-			Traits{MayExit: true}},
+			Traits{MayExit: true, Worsens: "kill"}},
 		{"elect", "make a node start elections until it leads", decodeElect, Form{}, Traits{}},
 		{"failpoint", "crash, block, delay or fail a node at a named step: {name: append.after-fsync, at: leader, " +
 			"action: crash}", decodeFields[Failpoint], Form{}, Traits{}},

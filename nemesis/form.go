@@ -23,6 +23,8 @@ type Traits struct {
 	// Includes is a milder kind with a part of its effects, as a power loss includes a kill. Whoever
 	// excludes that one also excludes this one, unless this one has a Form of its own.
 	Includes string
+	// Worsens is a kind that mostly has to follow this one, to show the damage that it has left.
+	Worsens string
 	// Isolation is a Form.Text after which no other node hears $nodes; empty: it has none.
 	Isolation string
 	// MayExit is true if a correct node may exit during the fault. That hides crashes.

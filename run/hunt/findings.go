@@ -153,10 +153,12 @@ func (fs findings) simplify(f *Finding) {
 }
 
 // simplest returns the first run of a finding, or an untried one that is simpler. A run whose
-// scenario has come back often stays: the simpler one may have a rarer cause.
+// scenario has come back often stays: the simpler one may have a rarer cause. So does a run that
+// strikes at files which the simpler one leaves alone.
 func (fs findings) simplest(f *Finding) int {
 	seen, first := fs.state.Seen, f.Runs[0]
-	if n, ok := fs.untried(f); ok && !f.Rechecked && slices.Compare(seen[n].size(), seen[first].size()) < 0 {
+	if n, ok := fs.untried(f); ok && !f.Rechecked && slices.Compare(seen[n].size(), seen[first].size()) < 0 &&
+		causes.Subset(causes.OfFiles(seen[first].until(f.Anomalies[0])), seen[n].Has) {
 		return n
 	}
 	return first

@@ -212,8 +212,8 @@ func (h *hunt) avoided(n int, random *rand.Rand) (kinds []string) {
 			continue
 		}
 		more := append(slices.DeleteFunc(nemesis.KindNames(), func(kind string) bool {
-			restarts := kind == "disk-error" && need == "kill" // it proves little without a restart
-			return !restarts && !slices.Contains(causes.Effects(kind), need)
+			k, _ := nemesis.Find(kind)
+			return k.Traits.Worsens != need && !slices.Contains(k.Effects(), need)
 		}), kinds...)
 		if slices.ContainsFunc(h.Faults(), func(k nemesis.Kind) bool { return !slices.Contains(more, k.Name) }) {
 			kinds = more

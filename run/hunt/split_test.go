@@ -29,6 +29,9 @@ func atEnd(loses func(kinds []string) bool) player {
 func TestExamine_OneAnomaly(t *testing.T) {
 	const cut, kill = "{partition: [n1, rest], for: 1s}", "{kill: all, for: 1s}"
 	const power = "{power-loss: all, for: 1s}"
+	const failed = "{disk-error: {at: n1, call: write}, for: 1s}, " + kill
+	const twoKills, ofFailed = kill + ", " + kill, "[disk-error kill]"
+	killAfterAny := func(kinds []string) bool { return len(kinds) > 1 }
 	const ofCut, ofKill, ofPower = "[partition]", "[kill]", "[kill power-loss]"
 	anyOf := func(causes ...string) func([]string) bool {
 		return func(kinds []string) bool {
@@ -49,6 +52,9 @@ func TestExamine_OneAnomaly(t *testing.T) {
 		"two kills or one power loss": {func(kinds []string) bool {
 			return len(kinds) > 1 || anyOf("power-loss")(kinds)
 		}, []string{kill + ", " + kill, power}, []string{ofPower, ofKill}},
+		"a disk error, then two kills": {killAfterAny, []string{failed, twoKills}, []string{ofFailed, ofKill}},
+		"two kills, then a disk error": {killAfterAny, []string{twoKills, failed}, []string{ofFailed, ofKill}},
+		"a needless disk error":        {anyOf("kill"), []string{kill, failed, failed}, []string{ofKill}},
 		"shrinking meets a rare one": {func(kinds []string) bool {
 			if slices.Equal(kinds, []string{"partition"}) {
 				cuts++
@@ -149,6 +155,19 @@ func TestExamine_Surprise(t *testing.T) {
 		}
 		if all := h.state.Findings; len(all) != want || all[want-1].Control == "" {
 			t.Errorf("with a %s, the findings are %v; want %d with a control", anomaly, described(h.state), want)
+		}
+	}
+}
+
+// A run with plain kills is simpler than one with a kill at a file, but may have another cause.
+func TestSimplify_KeepsFile(t *testing.T) {
+	const kill, load = "{kill: all, for: 1s}", "{load: 4/s, for: 1s}, "
+	const atFile = "{until: {after: unlink, files: key}, within: 1s}, " + kill
+	for simpler, want := range map[string]int{kill: 1, atFile: 2} {
+		h := seenIn(t, buggy(on("lost-write", "kill")), load+atFile, simpler)
+		h.findings().reassign()
+		if runs := h.state.Findings[0].Runs; runs[0] != want {
+			t.Errorf("with %s, the finding has the runs %v, want %d first", simpler, runs, want)
 		}
 	}
 }

@@ -22,9 +22,9 @@
 //   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
 //     fault with its scenario, unless that only raises the load. They move on when it turns out to
 //     need what they lack.
-//   - A finding that needs a kill gets runs with a power loss only after one of them has shrunk to
-//     that kill. Likewise, one that needs no fault gets runs with faults only after one has shrunk
-//     to it, and the same again for a power loss.
+//   - A finding that needs a kill gets runs with a power loss or a disk error only after one of
+//     them has shrunk to that kill. Likewise, one that needs no fault gets runs with faults only
+//     after one has shrunk to it, and the same again for those two.
 //   - Two findings are one if they need the same faults, and share an anomaly. If one needs more
 //     faults than the other, both stay. A loss joins only a finding that misses acknowledged
 //     writes.

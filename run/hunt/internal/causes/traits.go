@@ -30,6 +30,11 @@ func WithoutFiles(traits []string) []string {
 	return slices.DeleteFunc(slices.Clone(traits), func(t string) bool { return strings.HasPrefix(t, filesPrefix) })
 }
 
+// OfFiles returns the traits that name files.
+func OfFiles(traits []string) []string {
+	return slices.DeleteFunc(slices.Clone(traits), func(t string) bool { return !strings.HasPrefix(t, filesPrefix) })
+}
+
 // Faults returns the kind of each fault of a scenario.
 func Faults(s *scenario.Scenario) (kinds []string) {
 	for _, p := range s.Nemesis.Faults(s.Workload.Duration) {
@@ -97,17 +102,20 @@ func Overlap(a, b []string) bool {
 	return slices.ContainsFunc(a, func(one string) bool { return slices.Contains(b, one) })
 }
 
-// Strongest returns the essential faults among some traits. A power loss stands for its kill.
+// Strongest returns the essential faults among some traits. A power loss or a disk error stands for
+// its kill.
 func Strongest(traits []string) []string {
 	faults := OfFaults(Essential(traits))
 	return slices.DeleteFunc(slices.Clone(faults), func(milder string) bool { return len(beyond(milder, faults)) > 0 })
 }
 
 // beyond returns the traits that stop a node as a milder fault does, and also drop some of its
-// data. They have bugs of their own, which those of the milder fault must not hide.
+// data, or that damage its data before that fault. They have bugs of their own, which those of the
+// milder fault must not hide.
 func beyond(milder string, traits []string) []string {
 	return slices.DeleteFunc(slices.Clone(traits), func(trait string) bool {
 		k, _ := nemesis.Find(trait)
-		return k.Traits.Includes != milder || k.Form.Class != nemesis.StopsNodes || k.Form.Text == "" || k.Traits.MayExit
+		drops := k.Traits.Includes == milder && k.Form.Class == nemesis.StopsNodes && k.Form.Text != "" && !k.Traits.MayExit
+		return !drops && k.Traits.Worsens != milder
 	})
 }
