@@ -62,7 +62,11 @@ func excuseExit(h *history.History, x history.Exit) string {
 	case slices.Contains(outside, signal):
 		return "something outside of the node ended it"
 	case lacking != "" && !(x.Segfault() && diskFailed(h)):
-		return fmt.Sprintf("the machine may be the cause: %q", lacking)
+		repeats := func(f *history.FaultLife, effects history.Effects) bool { // a store may keep its first error
+			return unreadable().MatchString(lacking) && slices.Contains(effects[history.DiskError], x.Node) &&
+				outlived(h, f, x.Node, x.At)
+		}
+		return cmp.Or(firstCause(h, x, repeats), fmt.Sprintf("the machine may be the cause: %q", lacking))
 	}
 	return firstCause(h, x, func(f *history.FaultLife, effects history.Effects) bool {
 		recent, harmed := f.ActiveBetween(x.At-aftermath, x.At), damaged(h, f, x.At)

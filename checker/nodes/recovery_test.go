@@ -146,6 +146,13 @@ func TestDiskError_Excuses(t *testing.T) {
 			t.Errorf("%+v after %d faults: the excuse is %q", c.exit, len(c.faults), why)
 		}
 	}
+	for machine, faults := range map[bool][]history.FaultLife{false: outlived, true: restarted} {
+		exit := history.Exit{Node: "n2", At: time.Minute, Words: "panic: write log: input/output error"}
+		if why := excuseExit(&history.History{Faults: faults}, exit); why == "" ||
+			strings.Contains(why, "the machine") != machine {
+			t.Errorf("an I/O error after %d faults has the excuse %q", len(faults), why)
+		}
+	}
 	for want, faults := range map[checker.Verdict][]history.FaultLife{
 		checker.Unknown: outlived, checker.Invalid: restarted,
 	} {
