@@ -10,6 +10,9 @@ import (
 func (e *episode) largeValues() steps {
 	e.propose("workload.rate", pick(e.random, "16/s", "80/s"))
 	e.pad(1 << 20)
+	if e.lessons.lowCapacity() { // the data of a second round can keep all processors busy for minutes
+		return e.catchingUp(false)
+	}
 	return join(e.catchingUp(false), e.catchingUp(false))
 }
 

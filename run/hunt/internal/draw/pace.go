@@ -37,6 +37,9 @@ func (l Lessons) usualRate() float64 {
 	return math.Round(max(10, rate/float64(int(1)<<l.Ease)))
 }
 
+// lowCapacity reports whether the system needs much of the machine for few operations.
+func (l Lessons) lowCapacity() bool { return 0 < l.Pace.Capacity && l.Pace.Capacity < 500 }
+
 // burst returns a high rate, or a lower one that already keeps the system busy. That is above its
 // capacity, which was measured on a busy machine, and without the requests that followers refuse.
 func (l Lessons) burst(rate float64) float64 {

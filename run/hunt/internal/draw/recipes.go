@@ -114,7 +114,7 @@ func inGo() []*Recipe {
 		{Name: "steady-leader", Scope: Theme, Weight: 2, Needs: elections, write: (*episode).steadyLeader,
 			About: "A follower falls far behind, and dies again and again while the same leader brings it back. " +
 				"It shows a leader that waits forever for the answer to a lost request or snapshot."},
-		{Name: "large-values", Scope: Theme, Weight: 2, write: (*episode).largeValues,
+		{Name: "large-values", Scope: Theme, Weight: 1, write: (*episode).largeValues, factor: unlessCapacityIsLow,
 			About: "A node misses megabytes, and it or the leader fails while it catches up. " +
 				"It shows limits of frames and batches, and snapshots that get lost."},
 		{Name: "each-leads", Scope: Theme, Weight: 1, Needs: replicated, write: (*episode).eachLeads,
@@ -174,6 +174,13 @@ func ifSystemIsSlow(w *writer) float64 {
 		return 7
 	}
 	return 1
+}
+
+func unlessCapacityIsLow(w *writer) float64 {
+	if w.lessons.lowCapacity() {
+		return 1
+	}
+	return 2
 }
 
 func rarerIfOutageIsLong(w *writer) float64 {

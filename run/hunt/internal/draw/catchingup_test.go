@@ -1,0 +1,13 @@
+package draw
+
+import "testing"
+
+func TestLargeValues_ShorterAtLowCapacity(t *testing.T) {
+	s := surveyOf(t, Base{Text: []byte(store), Only: []string{"large-values"}})
+	faults := func(capacity float64) int {
+		return len(RecipesOf(firstRuns(t, s, Lessons{Pace: Pace{Capacity: capacity}}, 1)[0].Nemesis))
+	}
+	if low, high := faults(100), faults(10_000); low == 0 || 3*low > 2*high {
+		t.Errorf("a run has %d faults at a low capacity, and %d at a high one", low, high)
+	}
+}
