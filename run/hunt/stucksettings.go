@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/internal/secrets"
 	"schism/run/hunt/internal/draw"
 )
 
@@ -68,7 +69,7 @@ func (all stuckCounts) blamed() (settings []string) {
 func (all stuckCounts) doubt() string {
 	if blamed := all.blamed(); blamed != nil {
 		return "The hunt gave fewer runs to settings with which the system often got stuck: " +
-			strings.Join(blamed, "; ") + "."
+			secrets.Mask(strings.Join(blamed, "; ")) + "."
 	}
 	return ""
 }
