@@ -63,7 +63,8 @@
 //
 // When all findings are ready, each is polished:
 //
-//  4. Run the faults that were removed, in case they are a second cause.
+//  4. Run the faults that were removed, in case they are a second cause. If a simpler run has taken
+//     the place of the first one, test whether it explains that (split.go).
 //  5. Reduce nodes, clients, keys, the rate and long times, first all at once. A smaller scenario
 //     replaces the file only with its control.
 //  6. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario. If few do,

@@ -32,9 +32,7 @@ func (fs findings) assign(n int) {
 	for _, name := range seen.Anomalies {
 		switch f := fs.state.cause(name, seen); {
 		case f == nil:
-			f = &Finding{Name: fs.freeName(name), Anomalies: []string{name}, After: seen.After}
-			fs.state.Findings = append(fs.state.Findings, f)
-			fs.startFrom(f, n)
+			f = fs.open(name, n)
 			fs.o.Say("run %d: %s", n, strings.Join(f.Messages(), "\n  "))
 			return
 		case f.Examined && f.Share == 0: // the scenario of this run may bring it back
@@ -46,6 +44,14 @@ func (fs findings) assign(n int) {
 			f.Examined = f.Examined && f.untested(seen) == nil
 		}
 	}
+}
+
+// open makes a new finding of an anomaly of a run.
+func (fs findings) open(anomaly string, n int) *Finding {
+	f := &Finding{Name: fs.freeName(anomaly), Anomalies: []string{anomaly}, After: fs.state.Seen[n].After}
+	fs.state.Findings = append(fs.state.Findings, f)
+	fs.startFrom(f, n)
+	return f
 }
 
 // startFrom gives a finding the scenario and the anomalies of a run.

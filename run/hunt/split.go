@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -22,9 +23,69 @@ func (e *examiner) split(ctx context.Context, f *Finding, needs []string) error 
 	if err := e.runWithout(ctx, f, whole, needs); err != nil {
 		return err
 	}
+	if err := e.restore(ctx, f, needs); err != nil {
+		return err
+	}
 	e.update(func() { f.Split = true })
 	return nil
 }
+
+// restore tests the run whose place a simpler one has taken. It becomes a finding again if it fails
+// with all its faults, but not with only those that the simpler one needs.
+func (e *examiner) restore(ctx context.Context, f *Finding, needs []string) error {
+	var n int
+	var whole *shrink.Candidate
+	var others []string
+	e.locked(func() {
+		if n, others = e.displaced(f, needs); len(others) > 0 {
+			whole, _ = e.scenarioOf(n, f.Anomalies[0]) // nil if its directory is gone
+		}
+	})
+	if whole == nil {
+		return nil
+	}
+	for c := range whole.Without(others) {
+		c.What = fmt.Sprintf("whether its faults explain run %d", n)
+		_, t, err := e.sample(ctx, f, c, once)
+		if err != nil || t.found > 0 {
+			return err
+		}
+		_, t, err = e.sample(ctx, f, shrink.Change{Scenario: whole.Scenario, What: c.What}, mostly)
+		if err != nil || t.found < confirm {
+			return err
+		}
+		e.update(func() { e.separate(f, n, t.share()) })
+	}
+	return nil
+}
+
+// displaced returns the run that has shown a finding first, and those of its faults that the
+// finding does not need. There are none if a finding has started from that run.
+func (fs findings) displaced(f *Finding, needs []string) (n int, others []string) {
+	if f.Anomalies[0] == checker.CrashedNode && causes.NameAnError(f.LastWords) { // that names its cause
+		return 0, nil
+	}
+	for _, n := range f.Runs {
+		seen := fs.state.Seen[n]
+		if f.repeatable(seen) && seen.After <= f.After && !seen.Fixed && causes.Subset(needs, seen.Has) {
+			return n, besides(causes.Strongest(seen.until(f.Anomalies[0])), needs)
+		}
+	}
+	return 0, nil
+}
+
+// separate makes a run of a finding the start of a new one, which comes back in this share of runs.
+func (fs findings) separate(f *Finding, n int, share float64) {
+	if !fs.state.fresh(n) { // another finding has taken it meanwhile
+		return
+	}
+	own := fs.open(f.Anomalies[0], n)
+	own.Share, f.Runs = share, slices.DeleteFunc(f.Runs, func(run int) bool { return run == n })
+	fs.o.Say("run %d needs more faults than %s, so it becomes %s", n, f.Name, own.Name)
+}
+
+// once asks for a few runs, until one of them finds the anomaly.
+func once(t tally) int { return t.missing(1, confirm) }
 
 // runWithout runs a scenario, which may be nil, without some faults. It keeps a run that still
 // shows the anomaly.
@@ -34,7 +95,7 @@ func (e *examiner) runWithout(ctx context.Context, f *Finding, whole *shrink.Can
 	}
 	for c := range whole.Without(needs) {
 		c.What = "whether its other faults show it too"
-		_, t, err := e.sample(ctx, f, c, func(t tally) int { return t.missing(1, confirm) })
+		_, t, err := e.sample(ctx, f, c, once)
 		if err == nil {
 			err = e.keep(t)
 		}
@@ -86,11 +147,10 @@ func besides(traits, needs []string) []string {
 
 // mixedRun returns the scenario of one of its runs whose other faults no finding explains, or nil.
 func (fs findings) mixedRun(f *Finding, needs []string) *shrink.Candidate {
-	const longest = 2 * time.Minute // the search meets a second cause sooner than such runs
 	anomaly := f.Anomalies[0]
 	for _, n := range f.Runs {
 		seen := fs.state.Seen[n]
-		if seen == nil || !slices.Contains(seen.Anomalies, anomaly) || seen.Took > longest || f.slow() {
+		if !f.repeatable(seen) {
 			continue
 		}
 		rest := besides(seen.until(anomaly), needs)
@@ -102,6 +162,12 @@ func (fs findings) mixedRun(f *Finding, needs []string) *shrink.Candidate {
 		}
 	}
 	return nil
+}
+
+// repeatable reports whether a run has the anomaly of a finding, and is short enough to repeat.
+func (f *Finding) repeatable(seen *sighting) bool {
+	const longest = 2 * time.Minute // the search meets a second cause sooner than such runs
+	return seen != nil && slices.Contains(seen.Anomalies, f.Anomalies[0]) && seen.Took <= longest && !f.slow()
 }
 
 // keepIfOther keeps a repetition of a rejected change, if it has shown the anomaly without one of

@@ -55,6 +55,9 @@ func TestExamine_OneAnomaly(t *testing.T) {
 		"a disk error, then two kills": {killAfterAny, []string{failed, twoKills}, []string{ofFailed, ofKill}},
 		"two kills, then a disk error": {killAfterAny, []string{twoKills, failed}, []string{ofFailed, ofKill}},
 		"a needless disk error":        {anyOf("kill"), []string{kill, failed, failed}, []string{ofKill}},
+		"a cut and a kill, then two kills": {killAfterAny, []string{cut + ", " + kill, twoKills},
+			[]string{"[kill]", "[partition kill]"}},
+		"a needless cut": {anyOf("kill"), []string{cut + ", " + kill, kill}, []string{ofKill}},
 		"shrinking meets a rare one": {func(kinds []string) bool {
 			if slices.Equal(kinds, []string{"partition"}) {
 				cuts++
