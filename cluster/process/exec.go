@@ -64,6 +64,7 @@ func (n *node) exec(ctx context.Context, command []string) (string, error) {
 	if len(command) == 0 {
 		return "", errors.New("there is no command to run")
 	}
+	life := n.current()
 	state, err := n.state()
 	if err != nil {
 		return "", err
@@ -83,8 +84,8 @@ func (n *node) exec(ctx context.Context, command []string) (string, error) {
 	for _, tool := range own.Tools { // a script finds them by their names, as in a container
 		cmd.Env = append(cmd.Env, "PATH="+filepath.Dir(tool)+":"+lastPath(cmd.Env))
 	}
-	if err := n.cluster.forker.start(cmd, n.current().pid()); err != nil {
-		return "", err
+	if err := life.join(n.cluster.forker, cmd); err != nil {
+		return "", fmt.Errorf("%s cannot run: %w", command[0], err)
 	}
 	wallclock.AwaitExit(cmd.Process.Pid)
 	err = cmd.Wait()

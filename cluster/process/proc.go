@@ -80,6 +80,17 @@ func (p *proc) reap(then func()) (surprise bool) {
 	return !p.expects
 }
 
+// join starts a command in the group of the process. A kill either ends the command too, or
+// prevents its start. Otherwise it would keep the node's disk busy, and talk to its next process.
+func (p *proc) join(f forker, cmd *exec.Cmd) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.killed {
+		return fmt.Errorf("the node is %s", cluster.Stopped)
+	}
+	return f.start(cmd, p.pid())
+}
+
 // signal sends a signal to all processes of the node.
 func (p *proc) signal(s syscall.Signal) error {
 	p.mu.Lock()
