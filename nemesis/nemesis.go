@@ -290,6 +290,7 @@ func (l *life) apply(ctx context.Context) (struck bool, err error) {
 		err = l.strike.Apply(ctx, l.n.Env)
 	}
 	if err != nil {
+		l.say("▌ %s could not be applied: %v", l.kind, err)
 		return false, l.record(history.Info, history.FaultProof, &no, "could not be applied: "+err.Error(), err)
 	}
 	l.active = clock.Now(ctx)
