@@ -40,6 +40,7 @@ func TestRun_Recovery(t *testing.T) {
 		asked = "checks=[linearizable, recovery]"
 
 		failover = "timeouts.failover=300ms"
+		idle     = "nemesis=[{at: 1s, for: 1s, partition: [n1, rest]}, {at: 4s, for: 3s, load: 0/s}]"
 	)
 	defects := func(names string) string { return "cluster.options.defects=[" + names + "]" }
 	hang := func(nodes ...string) func(*memory.Cluster) error {
@@ -98,6 +99,8 @@ func TestRun_Recovery(t *testing.T) {
 
 		"one key is unreadable": {set: []string{plain, asked, defects("rotten-key"), "workload.keys=3"},
 			want: checker.Invalid, why: "after the last fault: no node can read the key x (n1, n2, n3: 3× wrong checksum)"},
+		"only a write lets it serve reads": {want: checker.Invalid, why: "no node can read the key x (n1, n2, n3: ",
+			set: []string{plain, asked, defects("idle-reads"), "workload.duration=7s", idle}},
 		"an unreadable list may be too long": {want: checker.Unknown, why: "the final read of x did not end",
 			set: []string{plain, asked, defects("rotten-key"), "workload.keys=3", "workload.name=append",
 				"workload.value-size=8000"}},
@@ -143,7 +146,8 @@ func TestRun_Recovery(t *testing.T) {
 	} {
 		virtually(t, name, func(t *testing.T) {
 			always := []string{"a long back-off", "writes are refused", "a dead replica forwards",
-				"writes always need one node", "one key is unreadable", "an unreadable list may be too long"}
+				"writes always need one node", "one key is unreadable", "an unreadable list may be too long",
+				"only a write lets it serve reads"}
 			if c.end == 0 && !slices.Contains(always, name) {
 				testenv.Need(t, "slow", nil) // minutes of virtual time cost half a second each
 			}

@@ -170,7 +170,7 @@ func (p *prober) rejoin(ctx context.Context, paused []string, wrote bool) outcom
 	clear(p.of(writes).now)
 	names := strings.Join(paused, ", ")
 	o := p.await(ctx, names+" to serve again after the pause", clock.Now(ctx), func() []failure {
-		return p.round(ctx, append(slices.Clip(paused), wholeCluster))
+		return p.round(ctx, append(slices.Clip(paused), wholeCluster), failure{})
 	})
 	if len(o.failures) == 0 && !wrote {
 		wait.For(ctx, p.fewFailovers())

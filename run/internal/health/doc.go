@@ -27,7 +27,8 @@
 //   - No write succeeds that needs it.
 //
 // The cluster is not back if no node serves writes, or none serves reads, or none can read a
-// register, counter, short list or queue that has had an acknowledged write.
+// register, counter, short list or queue that has had an acknowledged write. While such a key is
+// unreadable, the run sends no write until its last round: that could wake the system up.
 //
 // That is a no-recovery only if all of these hold. Otherwise the run is unknown:
 //

@@ -63,12 +63,12 @@ func (p *prober) suspects() []string {
 	return slices.DeleteFunc(p.Observer.Present(), func(node string) bool { return !p.unheard(node) })
 }
 
-// round returns those of the suspects that do not serve.
-func (p *prober) round(ctx context.Context, suspects []string) (failures []failure) {
+// round returns those of the suspects that do not serve. unread is the result of ofUnread.
+func (p *prober) round(ctx context.Context, suspects []string, unread failure) (failures []failure) {
 	for _, node := range suspects {
 		var f failure
 		if node == wholeCluster {
-			f = p.ofCluster(ctx)
+			f = cmp.Or(p.ofCluster(ctx), unread)
 		} else {
 			f = p.ofNode(ctx, node, p.Troubled || p.unheard(node))
 		}
@@ -98,13 +98,13 @@ func (p *prober) ofCluster(ctx context.Context) failure {
 			of.last[nodes[0]].Seconds())
 		return f
 	}
-	return p.ofUnread(ctx)
+	return failure{}
 }
 
 // ofUnread asks whether some node now serves the key that none served in the last reads. A store
 // with a corrupt record or a dead shard serves all other keys.
 func (p *prober) ofUnread(ctx context.Context) failure {
-	if !p.readable(p.Unread) {
+	if !p.thorough || !p.readable(p.Unread) {
 		return failure{}
 	}
 	p.only = p.Unread

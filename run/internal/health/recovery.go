@@ -88,7 +88,12 @@ func (m *Monitor) AwaitRecovery(ctx context.Context, end End) error {
 	began := end.Began.Add(-min(m.Overdue(), m.Patience()/2))
 	overwritten := false // by operations that the history lacks
 	o := p.await(ctx, "the system to serve again", began, func() (failures []failure) {
-		failures, overwritten = p.round(ctx, suspects), p.last
+		// Some systems serve reads again only after a write, so no probe may write before its time is up.
+		unread := p.ofUnread(ctx)
+		if unread.why != "" && !p.last && !p.Disturbed() {
+			return []failure{unread}
+		}
+		failures, overwritten = p.round(ctx, suspects, unread), p.last
 		suspects = suspects[:0]
 		for _, f := range failures {
 			suspects = append(suspects, f.node)

@@ -44,6 +44,8 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 			a, hangs = workload.Answer{Kind: history.Fail, Error: "a transfer is in progress"}, c.has(writesHang)
 		case c.has(rottenKey) && c.term > 1 && history.TraitsOf(op.F).Shows && op.Key == "x":
 			a = workload.Answer{Kind: history.Fail, Error: "wrong checksum"}
+		case c.has(idleReads) && c.term > 1 && !history.Changes(op.F, op.Value) && time.Since(n.last) > time.Second:
+			a = workload.Answer{Kind: history.Fail, Error: "no current entry"}
 		case c.served(cl.to.Name):
 			a = c.serve(cl.to.Name, op)
 		case op.F == history.Write && c.has(forwardsAgain) && c.heard(cl.to.Name):

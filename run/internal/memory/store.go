@@ -27,6 +27,7 @@ const (
 	loadDelays    = "load-delays"    // each request of a client puts an election off
 	wedged        = "wedged"         // all leaders but the first refuse writes
 	rottenKey     = "rotten-key"     // after a failover, no node can read the key x
+	idleReads     = "idle-reads"     // after a second without a write, no read is served until the next one
 	writesHang    = "writes-hang"    // with wedged: they never answer them
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
 	noPositions   = "no-positions"   // no defect: a status has no term and no position in the log
@@ -52,7 +53,8 @@ const (
 var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, deposedAstray, deposedLate, deposedSkips,
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
-	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts}
+	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts,
+	idleReads}
 
 const (
 	// Latency is how long a node takes to answer.
