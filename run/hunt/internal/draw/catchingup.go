@@ -6,14 +6,34 @@ import (
 	"schism/nemesis"
 )
 
+// behind is the least time for which a node misses writes.
+const behind = 4 * time.Second
+
 // largeValues lets a node fall behind by megabytes.
 func (e *episode) largeValues() steps {
-	e.propose("workload.rate", pick(e.random, "16/s", "80/s"))
+	e.propose("workload.rate", "16/s") // at a higher rate, the values must be smaller
 	e.pad(1 << 20)
-	if e.lessons.lowCapacity() { // the data of a second round can keep all processors busy for minutes
-		return e.catchingUp(false)
+	last := e.brokenTransfer
+	if !e.can("kill", "delay", "load") || len(e.base.Nodes()) < FewestNodes {
+		last = func() steps { return e.catchingUp(false) }
 	}
-	return join(e.catchingUp(false), e.catchingUp(false))
+	if e.lessons.lowCapacity() { // the data of a second round can keep all processors busy for minutes
+		return last()
+	}
+	return join(e.catchingUp(false), last())
+}
+
+// brokenTransfer kills a follower at each step while it gets what it has missed. A large snapshot
+// travels in parts, and both sides must agree on where it goes on. An election would begin it anew,
+// so the leader meets no fault, and the delay is short. More writes would only cost time.
+func (e *episode) brokenTransfer() steps {
+	e = e.next(e.follower())
+	away, missed := e.fault(isolating("kill"), same), join(e.untilWritten(), wait(behind))
+	if e.can("maintain") { // it may compact the log, after which only a snapshot helps
+		missed = join(missed, during(e.strike("maintain: {at: all}")))
+	}
+	back := during(e.slowInput(e.lag(unnoticed/2)), end(away), e.shortLives())
+	return join(during(away, missed, e.atRate(0, back)), e.recovery(1), e.rely(), e.inspect())
 }
 
 // manyWrites lets a node fall behind by thousands of writes, to hundreds of keys.
@@ -28,7 +48,7 @@ func (e *episode) manyWrites() steps {
 // catchingUp takes a node out for long. When it is back, it or the leader fails several times, at
 // short intervals: some of them fall into the transfer of the data, or into the recovery from it.
 func (e *episode) catchingUp(burst bool) steps {
-	const strikes, behind = 3, 4 * time.Second
+	const strikes = 3
 	e = e.next(nemesis.One)
 	kind, ok := e.deposing()
 	if !ok {

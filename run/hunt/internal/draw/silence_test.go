@@ -40,3 +40,22 @@ steps:
 		}
 	}
 }
+
+// Once both failovers are timed, only second turns may guess that the system is slower.
+func TestBeat_FirstTurns(t *testing.T) {
+	s := surveyed(t, "name: db\ncluster: {binary: /bin/sh, ports: [client]}\nclient: {exec: /bin/sh}")
+	for turn, want := range map[Turn]bool{{Due: 0}: false, {Due: 1}: true} {
+		guessed := false
+		for n := 1; n <= 60; n++ {
+			d, err := s.newDraft(Lessons{Turns: Turns{"kills": turn},
+				Leader: Leadership{Known: true, Leads: true, Failover: 400 * time.Millisecond, AfterCut: time.Second}}, 1, n)
+			if err != nil {
+				t.Fatal(err)
+			}
+			guessed = guessed || d.writer().beat != 300*time.Millisecond
+		}
+		if guessed != want {
+			t.Errorf("with %+v, a run has a longer beat: %v", turn, guessed)
+		}
+	}
+}

@@ -18,13 +18,21 @@ func (e *episode) steadyLeader() steps {
 	if !e.can("delay") {
 		return join(all, e.rely())
 	}
-	// In a slow link, some message is always on its way. Each life of the follower is longer than
-	// the one before, so each step of the exchange gets lost in turn.
-	lag := e.lag(unnoticed)
-	slow := e.fault(form("delay: {by: "+lag.String()+", links: rest->$nodes}"), same)
-	lives := during(e.fault(isolating("kill"), same), e.fallingBehind())
-	for _, halves := range []time.Duration{1, 2, 3, 4, 5, 6, 8, 10, 13, 16} {
-		lives = join(lives, wait(halves*lag/2), lasting(e.fault(isolating("kill"), same), crashTime))
-	}
+	slow := e.slowInput(e.lag(unnoticed))
+	lives := join(during(e.fault(isolating("kill"), same), e.fallingBehind()), e.shortLives())
 	return join(all, during(slow, lives), e.recovery(1), e.rely())
+}
+
+// slowInput delays what the victim gets, so some message is always on its way to it.
+func (e *episode) slowInput(by time.Duration) step {
+	return e.fault(form("delay: {by: "+by.String()+", links: rest->$nodes}"), same)
+}
+
+// shortLives kills the victim again and again. Each of its lives is longer than the one before, so
+// each step of an exchange on slow links gets lost in turn.
+func (e *episode) shortLives() (all steps) {
+	for _, halves := range []time.Duration{1, 2, 3, 4, 5, 6, 8, 10, 13, 16} {
+		all = join(all, wait(halves*e.lag(unnoticed)/2), lasting(e.fault(isolating("kill"), same), crashTime))
+	}
+	return all
 }

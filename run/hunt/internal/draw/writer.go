@@ -49,8 +49,10 @@ func (d *draft) writer() *writer {
 	if election := cmp.Or(d.base.ElectionTimeout(), measured); election > 0 {
 		w.election = max(min(election, 5*time.Second), d.base.Timeouts.Election, 150*time.Millisecond)
 	}
-	// A system may notice other failures much later than the one that was timed.
-	if d.base.ElectionTimeout() > 0 || measured > 0 && (measured > w.beat || w.chance(80)) {
+	// A system may notice other failures much later than those that were timed. But a longer beat
+	// misses what a recipe aims at, so it waits until each recipe has had a turn.
+	exact := d.lessons.Leader.AfterCut > 0 && d.lessons.Turns.Waiting()
+	if d.base.ElectionTimeout() > 0 || measured > 0 && (measured > w.beat || w.chance(80) || exact) {
 		w.beat = w.election
 	}
 	w.elects = w.election > 0 && d.aims() && len(d.base.Nodes()) >= FewestNodes
