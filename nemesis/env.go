@@ -102,7 +102,8 @@ func (e *Env) start(ctx context.Context, node string) error {
 	if !starts {
 		return err
 	}
-	e.restarted.Store(node, false)
+	e.restarted.Store(node, true)
+	e.exited.Delete(node)
 	e.starts.Add(1)
 	starting, started := forUndo(ctx)
 	err = e.Cluster.StartNode(starting, node)
@@ -169,7 +170,13 @@ func (e *Env) Restarted(node string) bool {
 }
 
 // NoteExit notes that a node has exited by itself, so that no fault waits for it to run again.
-func (e *Env) NoteExit(node string) { e.restarted.CompareAndSwap(node, false, true) }
+func (e *Env) NoteExit(node string) { e.exited.Store(node, true) }
+
+// exitedAgain reports whether a node has exited by itself since a fault last started it.
+func (e *Env) exitedAgain(node string) bool {
+	_, exited := e.exited.Load(node)
+	return exited && e.Restarted(node)
+}
 
 // errExited ends the wait for the end of a fault.
 var errExited = errors.New("it exited again after its start")

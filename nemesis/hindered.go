@@ -63,7 +63,7 @@ func (e *Env) rejoin(ctx context.Context, node string, ready bool) (apart string
 	}
 	go func() {
 		for ; ctx.Err() == nil; clock.Sleep(ctx, gonePoll) {
-			if exited, _ := e.restarted.Load(node); exited == true {
+			if e.exitedAgain(node) {
 				cancel()
 			}
 		}

@@ -75,7 +75,7 @@ func (k *killNodes) Gone(ctx context.Context, e *Env) (bool, string, error) {
 		return false, "", err
 	}
 	if len(down) > 0 {
-		if exited, _ := e.restarted.Load(down[0]); exited == true {
+		if e.exitedAgain(down[0]) {
 			err = errExited
 		}
 		return false, strings.Join(down, ", ") + " not running", err

@@ -40,6 +40,9 @@ func (r *run) newMonitor() *health.Monitor {
 		Disturbed: func() bool { return r.journal.exited.disturbed() || machine.MemoryKills() > r.journal.killsBefore },
 		Recovered: r.o.Hunt.Recovered, Disagreement: r.disagreement,
 	}
+	if r.s.Cluster.Supervise { // so a step may wait for the node
+		m.Crashed = func(string) bool { return false }
+	}
 	m.Direct = cmp.Or(r.s.Workload.Retry, workload.RetryNone) == workload.RetryNone
 	m.Unconditional = r.s.Workload.Mix.Write > 0
 	return m

@@ -23,9 +23,16 @@ func (r *run) quorumLost(ctx context.Context) bool {
 	return !r.roster.Members().Majority(left) || !slices.ContainsFunc(r.serving(), left)
 }
 
-// guardQuorum ends the clients and the faults early if no majority can come back. It returns
-// then, or when ctx ends.
-func (r *run) guardQuorum(ctx context.Context, faults *nemesis.Nemesis, stop func()) {
+// guardNodes ends the clients and the faults early if no majority can come back, or if a supervised
+// node keeps exiting. It returns then, or when ctx ends.
+func (r *run) guardNodes(ctx context.Context, faults *nemesis.Nemesis, stop func()) {
+	if r.s.Cluster.Supervise {
+		if node := faults.Supervise(ctx); node != "" {
+			r.journal.halt("because " + node + " exits again after each start")
+			stop()
+		}
+		return
+	}
 	began := clock.Now(ctx) // the schedule runs on this clock
 	comesBack := func() bool { return faults.StartsNodes(clock.Since(ctx, began)) }
 	wait.Once(ctx, func() bool { return r.quorumLost(ctx) && !comesBack() }, func() {

@@ -340,7 +340,7 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	watchers.Go(func() { r.log.Tick(running, r.line) })
 	watchers.Go(func() { r.restWhileWaiting(running) })
 	watchers.Go(func() { r.judgeLive(running, stop) })
-	watchers.Go(func() { r.guardQuorum(running, faults, stop) })
+	watchers.Go(func() { r.guardNodes(running, faults, stop) })
 	lagging := make(chan error, 1)
 	go func() { lagging <- r.watch.WatchLags(running) }()
 	defer context.AfterFunc(ctx,

@@ -30,6 +30,8 @@ type ClusterSpec struct {
 	Options    systems.System // its settings
 	// GuessLeader lets faults aim at the leader of a system that does not say who that is.
 	GuessLeader bool
+	// Supervise starts a node again that exits by itself.
+	Supervise bool
 
 	// name and version are what the scenario calls a system that schism does not know.
 	name, version string
@@ -77,9 +79,9 @@ func (c *ClusterSpec) portNames() (names []string) {
 var (
 	composeFields = []string{"runtime", "compose", "nodes", "clients-at", "data-at", "allow", "empty", "leader",
 		"state", "settled", "setup", "spares", "members", "upgrades", "image", "command", "env", "guess-leader",
-		"name", "version", "transfer", "maintenance"}
+		"name", "version", "transfer", "maintenance", "supervise"}
 	podsFields = []string{"runtime", "kubernetes", "clients-at", "data-at", "leader", "state", "settled", "setup",
-		"guess-leader", "name", "version", "transfer", "maintenance"}
+		"guess-leader", "name", "version", "transfer", "maintenance", "supervise"}
 )
 
 // DecodeYAML reads the cluster. A system that schism knows has its settings under options. A
@@ -110,6 +112,8 @@ func (c *ClusterSpec) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 			d.Value(f.Value, &c.network)
 		case key == "guess-leader":
 			d.Value(f.Value, &c.GuessLeader)
+		case key == "supervise":
+			d.Value(f.Value, &c.Supervise)
 		case key == "kubernetes":
 			selector = c.decodePlace(f.Value, d)
 		case key == "nodes" && !ofCompose:
@@ -239,6 +243,7 @@ func (c ClusterSpec) MarshalYAML() (any, error) {
 		ClientsAt  []string         `yaml:"clients-at,flow,omitempty"`
 		DataAt     dataGroups       `yaml:"data-at,flow,omitempty"`
 		Guess      bool             `yaml:"guess-leader,omitempty"`
+		Supervise  bool             `yaml:"supervise,omitempty"`
 		System     string           `yaml:"system,omitempty"`
 		Options    *systems.System  `yaml:"options,omitempty"`
 
@@ -249,7 +254,7 @@ func (c ClusterSpec) MarshalYAML() (any, error) {
 		return nil, err
 	}
 	head.Spares, head.Upgrades, head.Guess = c.spares, upgrades, c.GuessLeader
-	head.Name, head.Version = c.name, c.version
+	head.Name, head.Version, head.Supervise = c.name, c.version, c.Supervise
 	if _, external := c.external(); !external {
 		head.Nodes, head.System = &c.Nodes, c.System
 	}

@@ -302,7 +302,8 @@ func layoutSchema() schema {
 	nodes := oneOrMore(schema{"type": "string"})
 	return schema{
 		"clients-at": nodes, "data-at": oneOrMore(nodes), "guess-leader": schema{"type": "boolean"},
-		"name": schema{"type": "string", "description": "of the system, for reports"},
+		"supervise": schema{"type": "boolean", "description": "starts a node again that exits by itself"},
+		"name":      schema{"type": "string", "description": "of the system, for reports"},
 		"version": schema{"type": []string{"string", "number"},
 			"description": "of the system, such as 3.6.12. It selects the version of a system that schism knows"},
 	}

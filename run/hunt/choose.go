@@ -109,7 +109,7 @@ func (h *hunt) drawRun(n int) (one draw.Run, measured chan struct{}, err error) 
 	if err != nil {
 		return draw.Run{}, measured, err
 	}
-	one.Expect.Allow = h.state.Ignore
+	h.state.ignoreIn(one.Scenario)
 	learned.Moments.plan(one.Scenario)
 	if one.Recipe.Scope == draw.Opening {
 		if h.measured == nil {

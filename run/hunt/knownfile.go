@@ -115,7 +115,7 @@ func (h *hunt) scenarioOfKnown(k *Known) (*shrink.Candidate, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.Expect.Allow = h.state.Ignore
+	h.state.ignoreIn(s)
 	return shrink.Brief(s)
 }
 

@@ -95,6 +95,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		return nil, os.RemoveAll(h.runDir(n))
 	}
 	past := h.historyOf(n)
+	r = h.state.withIgnoredCrash(ctx, r, past)
 	h.charge(one, r, past, time.Since(began))
 	failures := 0
 	h.locked(func() {

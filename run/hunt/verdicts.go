@@ -12,9 +12,6 @@ import (
 	"schism/scenario"
 )
 
-// ignored counts the runs that have only anomalies which the user knows.
-const ignored = "ignored"
-
 // judged records the result of a run of the search, and how many runs had used its cluster before.
 func (h *hunt) judged(n, earlier int, r *checker.Result) {
 	var seen *sighting
