@@ -114,7 +114,7 @@ func (f file) open() (in fs.File, mode int64, err error) {
 }
 
 // folder returns the files in the folder of a Dockerfile, except those that its .dockerignore
-// excludes. Symbolic links are replaced by the files that they point to.
+// excludes, and schism's own runs. Symbolic links are replaced by the files that they point to.
 func folder(in fs.FS) (files []file, err error) {
 	ignored, err := dockerignore(in)
 	if err != nil {
@@ -130,10 +130,24 @@ func folder(in fs.FS) (files []file, err error) {
 			}
 			return err
 		}
+		if entry.IsDir() && holdsRuns(in, name) {
+			return fs.SkipDir
+		}
 		files = append(files, file{path: "/" + name, from: name, in: in, isDir: entry.IsDir()})
 		return nil
 	})
 	return files, err
+}
+
+// holdsRuns reports whether a folder of a store has runs, suites or hunts. With `build: .`, each of
+// them would change the image.
+func holdsRuns(in fs.FS, folder string) bool {
+	entries, _ := fs.ReadDir(in, folder) // the walk reports an error
+	isLink := func(e fs.DirEntry) bool { return e.Name() == "latest" && e.Type() == fs.ModeSymlink }
+	return slices.ContainsFunc(entries, isLink) && slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+		_, err := time.Parse("20060102T150405.000Z", e.Name())
+		return err == nil
+	})
 }
 
 // dockerignore reads which files a build does not need.

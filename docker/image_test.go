@@ -23,6 +23,7 @@ import (
 	"github.com/docker/docker/api/types/filters"
 
 	"schism/cluster"
+	"schism/history"
 )
 
 func TestTar_Deterministic(t *testing.T) {
@@ -73,7 +74,30 @@ func tarOf(t *testing.T, files []file) []byte {
 	return out.Bytes()
 }
 
-// Without this, the runs beside a Dockerfile would change the image with every run.
+// The runs beside a Dockerfile would change the image with every run.
+func TestFolder_Store(t *testing.T) {
+	dir := t.TempDir()
+	imageAfter := func(runs int) string {
+		for range runs {
+			if _, err := history.NewRunDir(filepath.Join(dir, "store"), "db", time.Now()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		files, err := folder(os.DirFS(dir))
+		if err != nil {
+			t.Fatal(err)
+		}
+		name, err := contentName(systemImages, files)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return name
+	}
+	if first, later := imageAfter(1), imageAfter(2); first != later {
+		t.Errorf("two more runs have changed the image %s to %s", first, later)
+	}
+}
+
 func TestFolder_Dockerignore(t *testing.T) {
 	files := fstest.MapFS{
 		"Dockerfile": {}, ".dockerignore": {Data: []byte("# runs\nstore\n*file\n!store/keep/*\n")}, "start.sh": {},

@@ -32,9 +32,10 @@ func TestIgnore_UndecidedRuns(t *testing.T) {
 		"a node crashes at each start": {checker.CrashedNode,
 			history.History{Exits: exits, Operations: later, Halted: halt}, checker.Invalid},
 		"a node crashes at the end": {checker.CrashedNode, history.History{Exits: exits}, checker.Invalid},
-		"a node has come back":      {checker.CrashedNode, history.History{Exits: exits, Operations: later}, checker.Unknown},
-		"no node has crashed":       {checker.CrashedNode, history.History{Halted: halt}, checker.Unknown},
-		"crashes count":             {checker.StaleRead, history.History{Exits: exits, Halted: halt}, checker.Unknown},
+		"a node has come back": {checker.CrashedNode,
+			history.History{Exits: exits, Operations: later}, checker.Unknown},
+		"no node has crashed": {checker.CrashedNode, history.History{Halted: halt}, checker.Unknown},
+		"crashes count":       {checker.StaleRead, history.History{Exits: exits, Halted: halt}, checker.Unknown},
 	} {
 		state := &State{Ignore: []string{c.ignore}}
 		r := state.withIgnoredCrash(t.Context(), &checker.Result{Verdict: checker.Unknown}, &c.past)
