@@ -64,7 +64,6 @@ func (n *node) exec(ctx context.Context, command []string) (string, error) {
 	if len(command) == 0 {
 		return "", errors.New("there is no command to run")
 	}
-	life := n.current()
 	state, err := n.state()
 	if err != nil {
 		return "", err
@@ -84,7 +83,7 @@ func (n *node) exec(ctx context.Context, command []string) (string, error) {
 	for _, tool := range own.Tools { // a script finds them by their names, as in a container
 		cmd.Env = append(cmd.Env, "PATH="+filepath.Dir(tool)+":"+lastPath(cmd.Env))
 	}
-	if err := life.join(n.cluster.forker, cmd); err != nil {
+	if err := n.current().join(n.cluster.forker, cmd); err != nil {
 		return "", fmt.Errorf("%s cannot run: %w", command[0], err)
 	}
 	wallclock.AwaitExit(cmd.Process.Pid)
