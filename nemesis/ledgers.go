@@ -36,7 +36,7 @@ type ledgers struct {
 
 	// These outlast the fault that wrote them.
 	damaged    damages         // an entry stays until its node starts in spite of it
-	restarted  sync.Map        // has the nodes that a fault has started
+	restarted  sync.Map        // has the nodes that a fault or the supervisor has started
 	exited     sync.Map        // has the nodes that have exited by themselves since their last start
 	starts     atomic.Int64    // how often faults have started a node; it only grows
 	timersUsed atomic.Bool     // a fault has stopped an election timer

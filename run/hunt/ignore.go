@@ -23,8 +23,8 @@ func (s *State) ignoreIn(run *scenario.Scenario) {
 	run.Cluster.Supervise = run.Cluster.Supervise || s.ignoresCrashes()
 }
 
-// withIgnoredCrash adds its crash to the result of a run in which a node crashed to the end. Such a
-// run is undecided, but the user knows the cause. After a crash from which the node came back, the
+// withIgnoredCrash adds its crash to the result of a run in which a node kept crashing. Such a run
+// is undecided, but the user knows the cause. After a crash from which the node came back, the
 // verdict stays: it may have another cause.
 func (s *State) withIgnoredCrash(ctx context.Context, r *checker.Result, past *history.History) *checker.Result {
 	if !s.ignoresCrashes() || r == nil || r.Verdict == checker.Valid || r.Verdict == checker.Invalid {
