@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -58,6 +59,10 @@ func (p *postgres) program(name, data string, args ...string) *exec.Cmd {
 
 // command chooses one of PostgreSQL's ways to make its log durable.
 func (p *postgres) command(data string) (*exec.Cmd, error) {
+	// A boot empties /run. Otherwise a crash could leave an empty lock there, which prevents a start.
+	if err := os.RemoveAll(filepath.Join(p.sockets, ".s.PGSQL.5432.lock")); err != nil {
+		return nil, err
+	}
 	methods := []string{"fdatasync", "fsync", "open_datasync", "open_sync"}
 	return p.program("postgres", data, "--fsync="+p.fsync, "--wal_sync_method="+methods[rand.N(len(methods))],
 		"--listen_addresses=", "--unix_socket_directories="+p.sockets, "--dynamic_shared_memory_type=sysv",
