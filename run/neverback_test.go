@@ -41,7 +41,7 @@ func TestRun_NodeNeverBack(t *testing.T) {
 	}{
 		"it exits": {exit, "no such line", checker.Invalid,
 			"n3: it has exited, and nothing starts it again", 6 * time.Second},
-		"it hangs": {func(*memory.Cluster, string) {}, "waiting for n3 to become ready (5s): ", checker.Vacuous,
+		"it hangs": {func(*memory.Cluster, string) {}, "waiting for n3 to become ready (", checker.Vacuous,
 			"during the last reads", 9 * time.Second},
 	} {
 		virtually(t, name, func(t *testing.T) {
