@@ -7,11 +7,11 @@ import (
 )
 
 // behind is the least time for which a node misses writes.
-const behind = 4 * time.Second
+const behind = 5 * time.Second
 
-// largeValues lets a node fall behind by megabytes.
+// largeValues lets a node fall behind by about 8 MB, which is twice what gRPC takes in one message.
 func (e *episode) largeValues() steps {
-	e.propose("workload.rate", "16/s") // at a higher rate, the values must be smaller
+	e.propose("workload.rate", perSecond(16*e.refusalFactor())) // at a higher rate, the values must be smaller
 	e.pad(1 << 20)
 	last := e.brokenTransfer
 	if !e.can("kill", "delay", "load") || len(e.base.Nodes()) < FewestNodes {
@@ -38,7 +38,7 @@ func (e *episode) brokenTransfer() steps {
 
 // manyWrites lets a node fall behind by thousands of writes, to hundreds of keys.
 func (e *episode) manyWrites() steps {
-	if e.registers() {
+	if e.lists() || e.registers() {
 		e.propose("workload.keys", 500)
 		e.try("workload.write-once=10%")
 	}

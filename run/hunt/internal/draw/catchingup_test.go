@@ -1,8 +1,11 @@
 package draw
 
 import (
+	"maps"
 	"regexp"
+	"slices"
 	"testing"
+	"time"
 )
 
 func TestLargeValues_ShorterAtLowCapacity(t *testing.T) {
@@ -24,5 +27,36 @@ func TestLargeValues_BrokenTransfer(t *testing.T) {
 		`(wait[^;]*; kill: nodes of[^;]*; ){10}`
 	if !regexp.MustCompile(sweep).MatchString(all) {
 		t.Errorf("the steps are %s", all)
+	}
+}
+
+// The node must miss as many bytes if most clients are at followers that refuse them.
+func TestLargeValues_FollowersRefuse(t *testing.T) {
+	s := surveyed(t, store, "cluster.nodes=5", "workload.retry=none")
+	for forwards, want := range map[bool]float64{true: 16, false: 80} {
+		l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: time.Second, Forwards: forwards}}
+		if w := byRecipe(t, s, "large-values", l, 1).Workload; float64(w.Rate) != want || w.LargestValue != 1<<20 {
+			t.Errorf("if forwards is %v, the rate is %v, and the largest value %d", forwards, w.Rate, w.LargestValue)
+		}
+	}
+}
+
+// Only a list shows a write that a node applies again after a snapshot.
+func TestCatchingUp_Lists(t *testing.T) {
+	l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: time.Second}}
+	s := surveyed(t, "name: store\ncluster: {nodes: 3}")
+	for recipe, want := range map[string][]string{
+		"many-writes": {"append"}, "steady-leader": {"append", "register"}, "recoveries": {"append", "register"},
+	} {
+		seen := make(map[string]bool)
+		for n := 1; n <= 8; n++ {
+			w := byRecipe(t, s, recipe, l, n).Workload
+			if seen[w.Name] = true; w.Name == "append" && w.Keys < 100 {
+				t.Errorf("%s appends to only %d keys", recipe, w.Keys)
+			}
+		}
+		if got := slices.Sorted(maps.Keys(seen)); !slices.Equal(got, want) {
+			t.Errorf("%s has the workloads %v, want %v", recipe, got, want)
+		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"schism/workload"
 )
 
 // Recipes for whole runs change what the clients do with these methods.
@@ -31,6 +33,34 @@ func (d *draft) registers() bool {
 	d.prefer("register", "{read: 1, write: 2}")
 	mix := d.base.Workload.Mix
 	return mix.Read > 0 && mix.Write > 0
+}
+
+// lists lets the clients append to many lists, and reports whether they do. A node may apply a
+// write twice, because its snapshot was ahead of the index in it. A register would not show that.
+func (d *draft) lists() bool {
+	d.prefer("append", "{read: 1, append: 4}")
+	mix := d.base.Workload.Mix
+	if mix.Read == 0 || mix.Append == 0 {
+		return false
+	}
+	d.propose("workload.keys", max(d.base.Workload.Keys, 100)) // so that the lists stay short
+	return true
+}
+
+// listsOrRegisters keeps the lists of a run that has drawn them. It reports whether the clients
+// have one of the two.
+func (d *draft) listsOrRegisters() bool {
+	return d.base.Workload.Name == "append" && d.lists() || d.registers()
+}
+
+// refusalFactor returns how many writes the clients send for each one that is served. That is more
+// than one if followers refuse writes.
+func (d *draft) refusalFactor() float64 {
+	l, retry := d.lessons.Leader, d.base.Workload.Retry
+	if l.Failover == 0 || l.Forwards || retry != "" && retry != workload.RetryNone {
+		return 1
+	}
+	return float64(max(1, len(d.base.Layout().Serving(d.members()))))
 }
 
 // patientClients raises the time-out of operations, even one that the user has set. A longer one
@@ -62,8 +92,9 @@ func (d *draft) pad(largest float64) {
 	d.patientClients(6 * time.Second)
 	// A store may cut off or trim padding, and then a cas would not find what it expects.
 	now := d.base.Workload
+	served := float64(now.Rate) / d.refusalFactor()
 	d.try(fmt.Sprintf("workload.mix={read: %d, write: %d}", now.Mix.Read, now.Mix.Write),
-		fmt.Sprintf("workload.largest-value=%.0f", min(largest, largestTimesRate/float64(now.Rate))))
+		fmt.Sprintf("workload.largest-value=%.0f", min(largest, largestTimesRate/served)))
 }
 
 // attempt returns how long a client that retries waits before it sends a request again.

@@ -13,7 +13,7 @@ func (e *episode) halfway() (all steps) {
 	if len(nodes) != FewestNodes || !e.can("kill") || e.untilWritten() == nil {
 		return e.lacks("it needs exactly three nodes that can be killed")
 	}
-	e.registers()
+	e.listsOrRegisters()
 	e.writeOnce(100)
 	for round := range 6 {
 		e.random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })

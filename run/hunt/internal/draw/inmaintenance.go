@@ -24,7 +24,7 @@ func (e *episode) inMaintenance() steps {
 func (e *episode) atEachCall(calls []Moment, strike striker) (all steps) {
 	const most = 12
 	e.beat = cmp.Or(e.election, min(e.beat, time.Second)) // no time-out matters here
-	e.registers()
+	e.listsOrRegisters()
 	e.writeOnce(30)
 	calls = filter(calls, func(m Moment) bool { return m.Missed <= m.Struck })
 	e.random.Shuffle(len(calls), func(i, j int) { calls[i], calls[j] = calls[j], calls[i] })

@@ -13,6 +13,7 @@ import (
 // leader finds them when it continues, perhaps before it learns that it no longer leads. Every
 // second time, a partition keeps it from learning that.
 func (e *episode) pausedLeader() (all steps) {
+	e.registers()
 	if !e.can("pause") || !e.readsEverywhere() {
 		return nil
 	}
@@ -43,7 +44,7 @@ func (e *episode) pausedLeader() (all steps) {
 // readsEverywhere reports whether the replicas, and no other nodes, serve reads
 // of registers or lists.
 func (w *writer) readsEverywhere() bool {
-	w.registers()
+	w.listsOrRegisters()
 	readers := w.base.Layout().Founders(w.base.Readers()).Nodes
 	return len(readers) > 1 && slices.Equal(readers, w.replicas()) && w.base.Workload.Mix.Read > 0
 }

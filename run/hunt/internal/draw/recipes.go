@@ -128,7 +128,7 @@ func inGo() []*Recipe {
 				"It shows requests that a node sends again, sessions that expire, and peers that give up."},
 		{Name: "many-writes", Scope: Theme, Weight: 1, write: (*episode).manyWrites,
 			About: "A node misses thousands of writes, and it or the leader fails while it catches up. " +
-				"It shows bugs of catching up from a log that was compacted."},
+				"It shows bugs of catching up from a compacted log, and writes that are replayed after a snapshot."},
 
 		{Name: "nested", Scope: Episode, Weight: 35, write: (*episode).nested,
 			About: "Up to three random faults inside each other, mostly at the leader. The first one only " +

@@ -46,7 +46,7 @@ func (e *episode) recoveries() (all steps) {
 	}
 	e.allowAll()
 	e.beat = cmp.Or(e.election, min(e.beat, time.Second)) // no time-out matters here
-	e.registers()
+	e.listsOrRegisters()
 	e.propose("workload.rate", perSecond(e.lessons.usualRate()))
 	e.propose("workload.clients", e.mostClients()) // fewer cannot raise the load
 	e.writeOnce(15)

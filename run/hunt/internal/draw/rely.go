@@ -35,7 +35,7 @@ func (e *episode) rely() steps {
 // demandWrite returns the step that waits for a write while one node is away. It is an anomaly if
 // none succeeds. Only a system with a failover owes that write.
 func (w *writer) demandWrite() steps {
-	if w.base.Timeouts.Failover == 0 || !w.registers() {
+	if w.base.Timeouts.Failover == 0 || !w.listsOrRegisters() {
 		return nil
 	}
 	return w.untilWritten()
@@ -44,7 +44,7 @@ func (w *writer) demandWrite() steps {
 // demandOfAnyMajority is demandWrite for several nodes that are away. That needs a limit of its
 // own.
 func (w *writer) demandOfAnyMajority() steps {
-	if len(w.base.Limits.Service) > 0 || w.demandWrite() == nil {
+	if len(w.base.Limits.Service) > 0 || w.demandWrite() == nil || !w.registers() {
 		return nil
 	}
 	limit := 2 * w.base.Slowest()

@@ -11,7 +11,7 @@ func (e *episode) steadyLeader() steps {
 	if !e.can("kill") {
 		return nil
 	}
-	e.registers()
+	e.listsOrRegisters()
 	e.writeOnce(10)
 	e.victims = e.follower()
 	all := join(during(e.fault(isolating("kill"), same), e.fallingBehind()), e.recovery(1))
