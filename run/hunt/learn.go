@@ -106,6 +106,8 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result, ease int) {
 	}
 	l.Calm++
 	switch {
+	case starved && l.Leader.Known && draw.LastRecipe(s.Nemesis) == draw.Failovers:
+		// No later run has so many writes to one key.
 	case starved && l.Calm > provenLoad:
 		l.Calm = 0
 	case starved && !l.futile(s.Workload.Name):

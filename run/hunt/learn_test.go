@@ -194,3 +194,19 @@ func TestHunt_SlowRecovery(t *testing.T) {
 		t.Errorf("the runs wait %v, want %v", waits, want)
 	}
 }
+
+// The runs that time failovers write more to one key than any later run.
+func TestHunt_FailoversDoNotEaseTheLoad(t *testing.T) {
+	h := &hunt{Space: few(t, "name: store", "kill"), o: options(t, 1), state: new(State)}
+	s, err := h.Parse("nemesis=[{at: 1s, sequence: [{kill: leader, for: 1s, name: failovers-1}]}]")
+	if err != nil {
+		t.Fatal(err)
+	}
+	starved := &checker.Result{Verdict: checker.Vacuous, Worth: []checker.Worth{{Code: history.CodeNotServed}}}
+	for want, timed := range []bool{true, false} { // the next try needs a lower load
+		h.state.Learned.Leader.Known = timed
+		if h.learn(s, starved, 0); h.state.Learned.Ease != want {
+			t.Errorf("if timed is %v, the ease is %d", timed, h.state.Learned.Ease)
+		}
+	}
+}
