@@ -68,14 +68,22 @@ func (s *State) stuckLike(f *Finding) *Finding {
 	return nil
 }
 
+// sameResend reports whether a run shows the anomaly of a finding for the same reason, whatever its
+// faults are.
+func (s *State) sameResend(f *Finding, n int) bool {
+	return s.causes().SameResend(f.asCause(), f.Anomalies[0], (*causes.Sighting)(s.Seen[n]))
+}
+
 func (s *sighting) until(anomaly string) []string { return (*causes.Sighting)(s).Until(anomaly) }
 
-// size orders runs by how much there is to shrink. A hunt of an earlier version has no sightings.
+// size orders runs by how much there is to shrink. Changes of the load count last: the recipes with
+// the best aim have them. A hunt of an earlier version has no sightings.
 func (s *sighting) size() []int64 {
 	if s == nil {
 		return nil
 	}
-	return []int64{int64(len(causes.OfFaults(s.Has)) + len(s.Anomalies) + min(len(s.Earlier), 1)), int64(s.Took)}
+	parts := len(causes.OfFaults(causes.Essential(s.Has))) + len(s.Anomalies) + min(len(s.Earlier), 1)
+	return []int64{int64(parts), int64(s.Took), int64(len(s.Has))}
 }
 
 func (s *State) saw(n int, seen *sighting) {

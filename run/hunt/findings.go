@@ -144,7 +144,7 @@ func (fs findings) release(f *Finding) {
 			return false
 		}
 		isFirst := slices.ContainsFunc(s.Findings, func(other *Finding) bool { return other.Runs[0] == n })
-		seen.Fixed = isFirst || seen.Fixed && f.asCause().Fits(seen.until(f.Anomalies[0]))
+		seen.Fixed = isFirst || seen.Fixed && (f.asCause().Fits(seen.until(f.Anomalies[0])) || s.sameResend(f, n))
 		return !seen.Fixed
 	})
 }
@@ -164,14 +164,14 @@ func (fs findings) simplify(f *Finding) {
 func (fs findings) simplest(f *Finding) int {
 	seen, first := fs.state.Seen, f.Runs[0]
 	if n, ok := fs.untried(f); ok && !f.Rechecked && slices.Compare(seen[n].size(), seen[first].size()) < 0 &&
-		causes.Subset(causes.OfFiles(seen[first].until(f.Anomalies[0])), seen[n].Has) {
+		(causes.Subset(causes.OfFiles(seen[first].until(f.Anomalies[0])), seen[n].Has) || fs.state.sameResend(f, n)) {
 		return n
 	}
 	return first
 }
 
 // untried returns the simplest run of a finding from which it has not started yet. That run has no
-// other kinds of faults than the first one: they may have another cause.
+// other kinds of faults than the first one, if those may have another cause.
 func (fs findings) untried(f *Finding) (best int, ok bool) {
 	seen, first := fs.state.Seen, f.Runs[0]
 	if seen[first] == nil {
@@ -180,8 +180,8 @@ func (fs findings) untried(f *Finding) (best int, ok bool) {
 	faults := func(n int) []string { return causes.Strongest(seen[n].until(f.Anomalies[0])) }
 	for _, n := range f.Runs[1:] {
 		if s := seen[n]; s != nil && !s.Fixed && slices.Contains(s.Anomalies, f.Anomalies[0]) &&
-			(!ok || slices.Compare(s.size(), seen[best].size()) < 0) && causes.Subset(faults(n), faults(first)) &&
-			exists(fs.runDir(n)) {
+			(!ok || slices.Compare(s.size(), seen[best].size()) < 0) &&
+			(causes.Subset(faults(n), faults(first)) || fs.state.sameResend(f, n)) && exists(fs.runDir(n)) {
 			best, ok = n, true
 		}
 	}

@@ -204,3 +204,28 @@ func TestSimplify(t *testing.T) {
 		t.Errorf("run 2 has the traits %v, want only its kill", has)
 	}
 }
+
+// A finding starts from its quickest run, unless the other faults of that may be another cause.
+func TestSimplify_Quickest(t *testing.T) {
+	for _, c := range []struct {
+		quick  string
+		resend bool
+		want   int
+	}{
+		{"{load: 0/s, meanwhile: [{pause: one, for: 1s}]}", false, 2},
+		{"{kill: one, for: 1s}", false, 1},
+		{"{kill: one, for: 1s}", true, 2},
+	} {
+		h := seenIn(t, buggy(on("duplicate-apply", "pause", "kill")), "{pause: one, for: 1m}", c.quick)
+		f, seen := h.state.Findings[0], h.state.Seen
+		seen[1].Took, seen[2].Took, seen[2].Fixed, h.state.Findings = time.Minute, time.Second, false, []*Finding{f}
+		if c.resend {
+			seen[1].Resends, seen[2].Resends = f.Anomalies, f.Anomalies
+		}
+		for range 2 {
+			if h.findings().reassign(); f.Runs[0] != c.want {
+				t.Errorf("%+v: the finding has the runs %v", c, f.Runs)
+			}
+		}
+	}
+}

@@ -136,13 +136,16 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	seen := &sighting{Anomalies: h.state.news(r), Messages: make(map[string]string),
 		After: h.spent + time.Since(h.began), Took: took(r), LastWords: causes.LastWords(r)}
 	h.locked(func() { seen.Recipe = h.running[n] })
+	past, stuck := h.historyOf(n), slices.Contains(seen.Anomalies, checker.NoRecovery)
 	for _, name := range seen.Anomalies {
 		seen.Messages[name] = message(r, name)
+		if causes.IsResend(past, proofOf(r, name)) {
+			seen.Resends = append(seen.Resends, name)
+		}
 	}
 	for before := n - earlier; before < n; before++ {
 		seen.Earlier = append(seen.Earlier, before)
 	}
-	past, stuck := h.historyOf(n), slices.Contains(seen.Anomalies, checker.NoRecovery)
 	if stuck {
 		seen.Repeats, seen.Once = stuckErrors(h.runDir(n), past)
 	}

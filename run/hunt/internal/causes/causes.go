@@ -16,6 +16,7 @@
 //   - A finding that loses writes through its disk also explains the Consequences of that loss.
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
+//   - If the system has sent a write again, and it took effect twice, the faults do not matter.
 //   - If a system does not come back, its nodes mostly repeat an error, or log a new one after
 //     the last fault. Two runs with only different errors have different causes, and so has a run
 //     without any. An outage in such a run has the same cause.
@@ -47,6 +48,7 @@ type Sighting struct {
 	LastWords []string          `json:"last_words,omitempty"` // of the nodes that crashed
 	Repeats   []string          `json:"repeats,omitempty"`    // the errors of the nodes that did not come back
 	Once      bool              `json:"once,omitempty"`       // they have not gone on logging those
+	Resends   []string          `json:"resends,omitempty"`    // the anomalies for which IsResend holds
 	Has       []string          `json:"has,omitempty"`        // the traits of its scenario
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt
@@ -144,7 +146,8 @@ func (fs Findings) Cause(anomaly string, in *Sighting) int {
 	for i, f := range fs.All {
 		explains := f.Explains(anomaly, in.LastWords, in.Until(anomaly)) && f.mayClaim(anomaly, in) &&
 			!fs.mayHide(f, anomaly, in)
-		explains = (explains || fs.resembles(f, anomaly, in)) && !fs.stuckOtherwise(f, anomaly, in)
+		explains = explains || fs.resembles(f, anomaly, in) || fs.SameResend(f, anomaly, in)
+		explains = explains && !fs.stuckOtherwise(f, anomaly, in)
 		if explains && (best < 0 || slices.Compare(rank(f), rank(fs.All[best])) > 0) {
 			best = i
 		}
