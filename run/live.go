@@ -19,7 +19,7 @@ func (r *run) judgeLive(ctx context.Context, stop func()) {
 		if line := announcement(a, count[a.Name]); line != "" {
 			r.log.Event("✗ %s", line)
 		}
-		if r.o.StopOnAnomaly && ctx.Err() == nil {
+		if r.o.StopOnAnomaly && !slices.Contains(r.o.Hunt.Known, a.Name) && ctx.Err() == nil {
 			r.journal.halt("because of --stop-on-anomaly")
 			stop()
 		} else if a.Name == r.o.StopAt && ctx.Err() == nil {

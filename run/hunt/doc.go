@@ -45,7 +45,8 @@
 //     before it. Renames and truncates come first, then the rarest kinds (moments.go). Disk errors
 //     strike the calls that are frequent.
 //
-// A run that ends early skips episodes and moments. They get their turn back.
+// A run ends at an anomaly that no finding has. It goes on after known wrong answers. A run that
+// ends early skips episodes and moments, which get their turn back.
 //
 // # How a finding is examined
 //

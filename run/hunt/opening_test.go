@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -162,4 +163,30 @@ func TestOpening_FailingWorkload(t *testing.T) {
 	if lists != 2 {
 		t.Errorf("%d runs have lists, want only those at full speed; failing: %v", lists, h.state.Learned.Failing)
 	}
+}
+
+// A known stale read does not cost a run its later faults. A new one ends it.
+func TestHunt_GoesOnAfterKnownAnomaly(t *testing.T) {
+	h := inMemory(t, "workload: {name: register, clients: 6, rate: 50/s, timeout: 300ms}", "partition", "kill")
+	s, err := h.Parse("cluster.options.defects=[stale-reads]",
+		"nemesis=[{at: 1s, sequence: [{partition: [leader, rest], for: 20s}, {kill: one, for: 1s}]}]")
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		if err := h.load(t.Context(), new(State)); err != nil {
+			t.Fatal(err)
+		}
+		for n, faults := range []int{1, 2} {
+			on := &reuse{dir: h.path("cluster"), instead: h.o.Run.Start}
+			_, err := h.search(t.Context(), n+1, draw.Run{Scenario: s, Recipe: &draw.Recipe{Name: "own"}}, on)
+			if err = errors.Join(err, on.end(t.Context())); err != nil {
+				t.Fatal(err)
+			}
+			struck, seen := h.historyOf(n+1).Struck(), h.state.Seen[n+1]
+			if len(struck) != faults || seen == nil || seen.Took > 10*time.Second || len(h.state.Findings) != 1 {
+				t.Errorf("run %d had %d faults, and has shown %+v", n+1, len(struck), seen)
+			}
+		}
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/checker"
 	"schism/history"
@@ -111,8 +112,8 @@ func proofOf(r *checker.Result, anomaly string) *checker.Anomaly {
 	return nil
 }
 
-// addTraits notes what a run had, as a whole and up to each of its anomalies. If it cannot be read,
-// no finding with needs explains it.
+// addTraits notes what a run had, as a whole and up to each of its anomalies, and how soon it had
+// shown those. If it cannot be read, no finding with needs explains it.
 func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
 	stored, err := shrink.Load(history.RunDir(fs.runDir(n)))
 	if err != nil {
@@ -125,11 +126,14 @@ func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
 		return nil
 	}
 	seen.Has, seen.Before = until(nil), make(map[string][]string)
+	var proved time.Duration
 	for _, name := range seen.Anomalies {
+		proved = max(proved, stored.ProvedAt(proofOf(r, name)))
 		if has := until(proofOf(r, name)); len(has) < len(seen.Has) {
 			seen.Before[name] = has
 		}
 	}
+	seen.Took = min(seen.Took, proved)
 }
 
 // traits returns what a cause may need of a scenario: the effects of its faults, the files at

@@ -158,9 +158,20 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	return seen
 }
 
-// looksPast reports whether a run of the search goes on after its first anomaly. That may be a
-// known one, which would hide others. But a broken system can take minutes to end a run, so half of
-// the runs stop, if later ones can avoid what is known.
+// wrongAnswers returns the anomalies of the findings after which a system works as before. No run
+// of the search stops at one: a bug that any election shows would cost many recipes their turn.
+func (s *State) wrongAnswers() (all []string) {
+	for _, f := range s.Findings {
+		all = union(all, f.Anomalies)
+	}
+	return slices.DeleteFunc(all, func(name string) bool {
+		return name == checker.CrashedNode || name == checker.Unavailable || isLoss(name)
+	})
+}
+
+// looksPast reports whether a run of the search goes on after any anomaly. That may be a known one,
+// which would hide others. But a broken system can take minutes to end a run, so half of the runs
+// stop, if later ones can avoid what is known.
 func (s *State) looksPast(run *scenario.Scenario) bool {
 	return len(s.Ignore) > 0 || slices.ContainsFunc(s.Findings, func(f *Finding) bool {
 		return causes.OnlyLoad(f.Has) || f.Stage > shrinkingFaults && (len(f.Needs) == 0 || run.Seed%2 == 0)

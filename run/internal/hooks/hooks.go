@@ -8,6 +8,8 @@ type Hunt struct {
 	// Hurry limits the last reads of a run that has nothing more to prove: it has ended at its
 	// anomaly, or no write has ever succeeded.
 	Hurry time.Duration
+	// Known has the anomalies at which Options.StopOnAnomaly does not stop.
+	Known []string
 	// Guess lets the time for which the system has not been back count against Options.GiveUp. The
 	// caller only wants to know whether the system seems stuck.
 	Guess bool

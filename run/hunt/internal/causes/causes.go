@@ -52,7 +52,7 @@ type Sighting struct {
 	Has       []string          `json:"has,omitempty"`        // the traits of its scenario
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt
-	Took      time.Duration     `json:"took,omitempty"`       // the length of its history
+	Took      time.Duration     `json:"took,omitempty"`       // until it had shown its anomalies
 	Recipe    string            `json:"recipe,omitempty"`     // of the whole run
 	// Before has the traits up to an anomaly, if other faults struck after it.
 	Before map[string][]string `json:"before,omitempty"`

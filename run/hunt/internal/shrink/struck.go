@@ -38,7 +38,7 @@ func (r Run) Struck(proof *checker.Anomaly, byName bool) (*Candidate, error) {
 	}
 	suspect := suspectOf(d.before, h, proof)
 	if len(d.schedule) > 0 {
-		d.keepStruck(h, provedAt(h, proof), byName)
+		d.keepStruck(h, r.ProvedAt(proof), byName)
 	}
 	s, err := d.scenario()
 	if err != nil { // a step that stays needs one that is gone, such as an operation that it waits for
@@ -104,10 +104,11 @@ func nameOne(fault *nemesis.Step, chosen, nodes []string) {
 	}
 }
 
-// provedAt returns when the last operation or crash of a proof was over. It is never if the proof
+// ProvedAt returns when the last operation or crash of a proof was over. It is never if the proof
 // rests on more, as that of a lost write does unless it ends with the operation that missed it.
-func provedAt(h *history.History, a *checker.Anomaly) (at time.Duration) {
+func (r Run) ProvedAt(a *checker.Anomaly) (at time.Duration) {
 	const never = math.MaxInt64
+	h := r.past
 	if a != nil && a.Name == checker.CrashedNode {
 		for _, x := range slices.Backward(h.Exits) {
 			if slices.Contains(a.Events, x.Event) {
