@@ -171,7 +171,7 @@ func (fs findings) simplest(f *Finding) int {
 }
 
 // untried returns the simplest run of a finding from which it has not started yet. That run has no
-// other kinds of faults than the first one, if those may have another cause.
+// other kinds of faults than the first one, unless both show a resend: they may have another cause.
 func (fs findings) untried(f *Finding) (best int, ok bool) {
 	seen, first := fs.state.Seen, f.Runs[0]
 	if seen[first] == nil {

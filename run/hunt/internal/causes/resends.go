@@ -9,7 +9,7 @@ import (
 )
 
 // Many systems send a write again when they get no answer from another node, and then it takes
-// effect twice. Nearly any fault can delay that answer, so the faults do not tell such bugs apart.
+// effect twice. Nearly any fault can delay that answer, so other faults do not mean another bug.
 
 // IsResend reports whether an anomaly comes from a write that hung, and that its client sent only
 // once. A quick write that takes effect twice has another cause, such as a log that is replayed.

@@ -59,4 +59,8 @@ func TestCatchingUp_Lists(t *testing.T) {
 			t.Errorf("%s has the workloads %v, want %v", recipe, got, want)
 		}
 	}
+	l.Failing = []string{"append"}
+	if name := byRecipe(t, s, "many-writes", l, 1).Workload.Name; name != "register" {
+		t.Errorf("the workload is %s, although appends fail without any fault", name)
+	}
 }

@@ -3,6 +3,7 @@ package draw
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"schism/workload"
@@ -38,6 +39,9 @@ func (d *draft) registers() bool {
 // lists lets the clients append to many lists, and reports whether they do. A node may apply a
 // write twice, because its snapshot was ahead of the index in it. A register would not show that.
 func (d *draft) lists() bool {
+	if d.excludes("append") || slices.Contains(d.lessons.Failing, "append") {
+		return false
+	}
 	d.prefer("append", "{read: 1, append: 4}")
 	mix := d.base.Workload.Mix
 	if mix.Read == 0 || mix.Append == 0 {
