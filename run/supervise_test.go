@@ -77,6 +77,7 @@ type exitsAtStart struct {
 }
 
 func (c *exitsAtStart) StartNode(ctx context.Context, node string) error {
+	c.Hang(node) // or a poll at the same instant would see it back
 	defer c.exit()
 	return c.Cluster.StartNode(ctx, node)
 }
