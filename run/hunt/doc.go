@@ -45,8 +45,8 @@
 //     before it. Renames and truncates come first, then the rarest kinds (moments.go). Disk errors
 //     strike the calls that are frequent.
 //
-// A run ends at an anomaly that no finding has. It goes on after known wrong answers. A run that
-// ends early skips episodes and moments, which get their turn back.
+// A run may end at its first anomaly, but never at a wrong answer that a finding already has
+// (verdicts.go). A run that ends early skips episodes and moments, which get their turn back.
 //
 // # How a finding is examined
 //
