@@ -16,7 +16,7 @@ var mistakes = map[string]struct{ workload, want string }{
 	"a mismatch that writes":       {"register", "was the last that succeeded"},
 	"0 for null":                   {"register", "never written, so its value is null"},
 	"text for numbers":             {"register", "send the number"},
-	"updates only what exists":     {"counter", "1 was added just now"},
+	"updates only what exists":     {"counter", "1 was added twice"},
 	"anyone releases":              {"mutex", "holds the lock"},
 	"an error for null":            {"register", "this must be ok: k"},
 }

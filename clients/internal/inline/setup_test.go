@@ -15,7 +15,7 @@ import (
 	"schism/workload"
 )
 
-// serveStore is a correct store: GET KEY, PUT KEY VALUE, CAS KEY FROM TO.
+// serveStore is a correct store: GET KEY, PUT KEY VALUE, CAS KEY FROM TO, APPEND KEY TEXT.
 func serveStore(t *testing.T) string {
 	var mu sync.Mutex
 	values := make(map[string]string)
@@ -25,6 +25,9 @@ func serveStore(t *testing.T) string {
 		switch w := strings.Fields(line); {
 		case w[0] == "GET":
 			fmt.Fprintln(conn, values[w[1]])
+		case w[0] == "APPEND":
+			values[w[1]] += w[2]
+			fmt.Fprintln(conn, "DONE 1")
 		case w[0] == "CAS" && values[w[1]] != w[2]:
 			fmt.Fprintln(conn, "DONE 0")
 		default:
@@ -41,13 +44,20 @@ func TestSetup_TriesDescription(t *testing.T) {
 read: {send: "GET {{.Key}}", absent: ""}
 write: {send: "PUT {{.Key}} {{.Value}}", ok: /DONE/}
 cas: {send: "CAS {{.Key}} {{.From}} {{.Value}}", ok: /DONE/, mismatch: DONE 0}
+append: {send: "APPEND {{.Key}} {{.Value}},", ok: /DONE/}
+add: {send: "PUT {{.Key}} {{.Value}}", ok: /DONE/}
 fail: NO
 `
-	for name, c := range map[string]struct{ old, new, want string }{
-		"right":         {},
-		"other key":     {"GET ", "GET /", "✗ this is a wrong value"},
-		"no mismatch":   {"DONE 0", "DONE false", "✗ this must fail"},
-		"check is left": {"DONE 0}", "DONE false}\ncheck: false", ""},
+	const register, list = history.ModelCASRegister, history.ModelAppend
+	for name, c := range map[string]struct{ model, old, new, want string }{
+		"right":         {model: register},
+		"other key":     {register, "GET ", "GET /", "✗ this is a wrong value"},
+		"no mismatch":   {register, "DONE 0", "DONE false", "✗ this must fail"},
+		"check is left": {register, "DONE 0}", "DONE false}\ncheck: false", ""},
+		"right list":    {model: list},
+		"no separator":  {list, `,"`, `"`, "the list must have both"},
+		"append sets":   {list, "APPEND", "PUT", "the list must have both"},
+		"add sets":      {model: history.ModelCounter, want: "1 was added twice"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -55,7 +65,7 @@ fail: NO
 			if err != nil {
 				t.Fatal(err)
 			}
-			d.Model, d.Mix = history.ModelCASRegister, map[string]int{history.Write: 1, history.CAS: 1}
+			d.Model, d.Mix = c.model, map[string]int{history.Write: 1, history.CAS: 1}
 			follower := serveLines(t, func(_ string, conn net.Conn) bool { fmt.Fprintln(conn, "NO"); return true })
 			n1 := first(follower, serveStore(t))
 			s, err := d.Start(clients.Run{})

@@ -60,11 +60,11 @@ func trials(kind workload.Kind, queue string, now time.Time) []Trial {
 	is := func(want history.Value) func(history.Value) bool {
 		return func(v history.Value) bool { return bytes.Equal(v, want) }
 	}
-	has := func(want history.Value) func(history.Value) bool {
+	has := func(want ...history.Value) func(history.Value) bool {
 		return func(v history.Value) bool {
-			var all []json.RawMessage
-			return json.Unmarshal(v, &all) == nil &&
-				slices.ContainsFunc(all, func(one json.RawMessage) bool { return bytes.Equal(one, want) })
+			var all []history.Value
+			lacks := func(one history.Value) bool { return !slices.ContainsFunc(all, is(one)) }
+			return json.Unmarshal(v, &all) == nil && !slices.ContainsFunc(want, lacks)
 		}
 	}
 	some := func(v history.Value) bool { return !history.IsNil(v) }
@@ -85,6 +85,8 @@ func trials(kind workload.Kind, queue string, now time.Time) []Trial {
 	}
 	justNow := func(did string, v history.Value) string { return fmt.Sprintf("%s was %s just now", v, did) }
 	unwritten := key + " was never written, so its value is null"
+	second := history.Int(7) // without a separator, the two values still make a number
+	appended := fmt.Sprintf("%s and %s were appended just now, so the list must have both", value(0), second)
 	switch model {
 	case history.ModelCASRegister:
 		cas := func(key string, from, to history.Value) workload.Op {
@@ -120,14 +122,16 @@ func trials(kind workload.Kind, queue string, now time.Time) []Trial {
 		return []Trial{
 			{Op: op(history.Read, nil), Fresh: true, shows: history.IsNil, why: unwritten},
 			{Op: op(history.Append, value(0))},
-			{Op: op(history.Read, nil), shows: has(value(0)), why: justNow("appended", value(0))},
+			{Op: op(history.Append, second)},
+			{Op: op(history.Read, nil), shows: has(value(0), second), why: appended},
 		}
 	case history.ModelCounter:
 		none := func(v history.Value) bool { return history.IsNil(v) || string(v) == "0" }
 		return []Trial{
 			{Op: op(history.Read, nil), Fresh: true, shows: none, why: unwritten + " or 0"},
 			{Op: op(history.Add, history.Int(1))},
-			{Op: op(history.Read, nil), shows: is(history.Int(1)), why: "1 was added just now, and nothing before"},
+			{Op: op(history.Add, history.Int(1))},
+			{Op: op(history.Read, nil), shows: is(history.Int(2)), why: "1 was added twice just now, and nothing before"},
 		}
 	case history.ModelQueue, history.ModelBroker:
 		return []Trial{
@@ -175,10 +179,14 @@ func trials(kind workload.Kind, queue string, now time.Time) []Trial {
 		}
 		return all
 	case history.ModelListAppend, history.ModelPredicate:
+		appends := func(v history.Value) workload.Op {
+			return txn(history.Access{Kind: history.Appends, Register: key, Value: v}, access)
+		}
 		return []Trial{
 			{Op: txn(access), Fresh: true, shows: readIs(history.IsNil), why: unwritten},
-			{Op: txn(history.Access{Kind: history.Appends, Register: key, Value: value(0)}, access),
-				shows: readIs(has(value(0))), why: fmt.Sprintf("a transaction sees that it appended %s", value(0))},
+			{Op: appends(value(0)), shows: readIs(has(value(0))),
+				why: fmt.Sprintf("a transaction sees that it appended %s", value(0))},
+			{Op: appends(second), Then: true, shows: readIs(has(value(0), second)), why: appended},
 		}
 	case history.ModelMultiRegister:
 		return []Trial{

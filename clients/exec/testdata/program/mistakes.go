@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"os"
+	"strconv"
 
 	"schism/history"
 )
@@ -59,7 +60,8 @@ func serveMistaken(mistake string) {
 			failed = cas(r.Key, from, to)
 		case history.Add:
 			if written || mistake != "updates only what exists" {
-				values[r.Key] = r.Value // a checkup adds only once
+				sum, _ := strconv.ParseInt(string(now), 10, 64) // null is 0
+				values[r.Key] = history.Int(sum + 1)            // a checkup adds only ones
 			}
 		case history.Acquire:
 			failed = cas(r.Key, history.Nil, r.Value)
