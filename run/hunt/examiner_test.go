@@ -35,6 +35,9 @@ func TestNext(t *testing.T) {
 	} {
 		s := &State{For: 20 * time.Minute, Findings: []*Finding{c.second, c.first},
 			Seen: map[int]*sighting{1: {Took: time.Second}, 2: {Took: time.Minute}}}
+		for _, f := range s.Findings {
+			f.Anomalies = union(f.Anomalies, []string{checker.StaleRead})
+		}
 		if s.next() != c.first {
 			t.Errorf("the hunt does not take %s", name)
 		}

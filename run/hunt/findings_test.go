@@ -2,6 +2,8 @@ package hunt
 
 import (
 	"context"
+	"fmt"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
@@ -116,15 +118,20 @@ func TestCause_SecondBugOfARun(t *testing.T) {
 }
 
 func TestSuspects(t *testing.T) {
+	loss := []string{checker.LostWrite}
 	known := func(name string, needs ...string) *Finding {
-		return &Finding{Name: name, Stage: counting, Needs: needs, Runs: []int{1}}
+		shows := loss
+		if len(needs) == 0 {
+			shows = []string{checker.G2}
+		}
+		return &Finding{Name: name, Anomalies: shows, Shows: shows, Stage: counting, Needs: needs, Runs: []int{1}}
 	}
 	power := causes.Effects("power-loss")
 	torn := &sighting{Has: causes.Effects("torn-power-loss", "load")}
 	s := &State{Seen: map[int]*sighting{1: torn}, Findings: []*Finding{
 		known("always"), known("kill", "kill"), known("power", power...), known("also-always"),
 		known("snapshots", append(causes.Effects("power-loss"), "cluster.options.snapshot-entries")...),
-		known("retry", "kill", "workload.retry"), {Name: "open", Runs: []int{1}},
+		known("retry", "kill", "workload.retry"), {Name: "open", Anomalies: loss, Runs: []int{1}},
 	}}
 	want := map[string]string{"snapshots": "power", "open": "power"}
 	for _, f := range s.Findings {
@@ -137,9 +144,73 @@ func TestSuspects(t *testing.T) {
 	}
 }
 
+// A common fault is not enough: the hunt would examine a new loss last, after an outage.
+func TestSuspects_OtherAnomaly(t *testing.T) {
+	for _, c := range []struct {
+		known, needs, open string
+		want               bool
+	}{
+		{checker.Unavailable, "pause", checker.LostWrite, false},
+		{checker.Unavailable, "pause", checker.NoRecovery, true},
+		{checker.StaleRead, "pause", checker.CrashedNode, false},
+		{checker.StaleRead, "pause", checker.Reordered, true},
+		{checker.LostWrite, "pause", checker.CrashedNode, true},
+		{checker.StaleRead, "", checker.LostWrite, false},
+		{checker.StaleRead, "", checker.GSingle, true},
+	} {
+		s := &State{Seen: map[int]*sighting{1: {Has: []string{"pause"}}}, Findings: []*Finding{
+			{Shows: []string{c.known}, Stage: counting, Needs: strings.Fields(c.needs), Runs: []int{1}},
+			{Anomalies: []string{c.open}, Runs: []int{1}},
+		}}
+		if got := len(s.Suspects(s.Findings[1])) > 0; got != c.want {
+			t.Errorf("not as expected: %+v", c)
+		}
+	}
+}
+
+// Whatever the runs have shown, the findings come to rest until the hunt learns something new. A
+// finding that is dropped and opened again each time is never examined.
+func TestReassign_Settles(t *testing.T) {
+	space := fixed(t)
+	names := []string{checker.LostWrite, checker.DirtyRead, checker.StaleRead, checker.CrashedNode}
+	kinds := []string{"kill", "power-loss", "partition"}
+	for seed := range uint64(300) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		some := func(all []string) []string {
+			return slices.DeleteFunc(slices.Clone(all), func(string) bool { return random.IntN(2) == 0 })
+		}
+		var said []string
+		o := Options{Dir: t.TempDir(), Say: func(f string, a ...any) { said = append(said, fmt.Sprintf(f, a...)) }}
+		fs := findings{space, new(State), &o}
+		for n := 1; n <= 8; n++ {
+			seen := &sighting{Anomalies: some(names), Has: causes.Effects(some(kinds)...), Before: map[string][]string{}}
+			for _, early := range some(names) {
+				seen.Before[early] = some(seen.Has)
+			}
+			fs.state.saw(n, seen)
+			fs.assign(n)
+			for _, f := range fs.state.Findings {
+				if f.Stage == shrinkingFaults && random.IntN(3) == 0 {
+					f.Needs = some(fs.state.Seen[f.Runs[0]].Has)
+					f.Stage, f.Share, f.Shows = counting, 1, union(f.Anomalies[:1:1], some(f.Anomalies))
+				}
+			}
+			for range n + 1 {
+				said = nil
+				fs.reassign()
+			}
+			if len(said) > 0 {
+				t.Fatalf("with the seed %d, each round says %q", seed, said)
+			}
+		}
+	}
+}
+
 func TestRanked(t *testing.T) {
-	echo, other := &Finding{Runs: []int{1}}, &Finding{Runs: []int{1, 2}}
-	known := &Finding{Name: "lost-write-1", Stage: counting, Needs: []string{"kill"}, Runs: []int{1}}
+	stale := []string{checker.StaleRead}
+	echo, other := &Finding{Anomalies: stale, Runs: []int{1}}, &Finding{Anomalies: stale, Runs: []int{1, 2}}
+	known := &Finding{Name: "lost-write-1", Anomalies: []string{checker.LostWrite}, Shows: []string{checker.LostWrite},
+		Stage: counting, Needs: []string{"kill"}, Runs: []int{1}}
 	s := &State{Findings: []*Finding{echo, other, known}, Seen: map[int]*sighting{1: {Has: known.Needs}, 2: {}}}
 	for i, f := range []*Finding{known, other, echo} {
 		if s.Ranked()[i] != f || strings.HasSuffix(s.Status(f), "same cause as lost-write-1.") != (f == echo) {

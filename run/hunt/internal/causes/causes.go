@@ -166,11 +166,12 @@ func (fs Findings) stuckOtherwise(f Finding, anomaly string, in *Sighting) bool 
 }
 
 // mayHide reports whether a run has a harsher fault than the finding needs, and no run with that
-// fault has shrunk to the finding yet.
+// fault has shrunk to the finding yet. The first run of another finding has not.
 func (fs Findings) mayHide(f Finding, anomaly string, in *Sighting) bool {
 	has, tried := in.Until(anomaly), slices.Clone(f.Needs)
-	for _, n := range f.Runs {
-		if s := fs.Seen(n); s != nil && s.Fixed {
+	for i, n := range f.Runs {
+		starts := func(other Finding) bool { return len(other.Runs) > 0 && other.Runs[0] == n }
+		if s := fs.Seen(n); s != nil && s.Fixed && (i == 0 || !slices.ContainsFunc(fs.All, starts)) {
 			tried = append(tried, s.Until(anomaly)...)
 		}
 	}
@@ -238,7 +239,7 @@ func (fs Findings) Suspects(f Finding, i int) []int {
 	for k, other := range fs.All {
 		lacks := func(n int) bool { return fs.Seen(n) == nil || !Subset(other.Needs, fs.Seen(n).Has) }
 		switch {
-		case !other.known():
+		case !other.known() || !other.mayLeadTo(f.Anomalies[0]):
 		case !f.known() && !slices.ContainsFunc(f.Runs, lacks), f.known() && k < i && sameNeeds(other, f),
 			f.known() && other.partOf(f):
 			all = append(all, k)
@@ -249,6 +250,22 @@ func (fs Findings) Suspects(f Finding, i int) []int {
 			less, more := fs.All[one].Needs, fs.All[other].Needs
 			return Subset(less, more) && !Subset(more, less)
 		})
+	})
+}
+
+// mayLeadTo reports whether an anomaly may be a further symptom of the finding. Lost data can do
+// anything. But outages and crashes seldom share a cause with wrong answers. And every run has the
+// faults of a finding that needs none, so only its own anomalies count.
+func (f Finding) mayLeadTo(anomaly string) bool {
+	stops := func(name string) bool {
+		return slices.Contains([]string{checker.CrashedNode, checker.NoRecovery, checker.Unavailable,
+			checker.StuckFollower}, name)
+	}
+	return slices.ContainsFunc(f.Shows, func(own string) bool {
+		if len(f.Needs) == 0 {
+			return symptom(own) == symptom(anomaly)
+		}
+		return own == checker.LostWrite || stops(own) == stops(anomaly)
 	})
 }
 
