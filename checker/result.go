@@ -36,6 +36,8 @@ type Result struct {
 type Note struct {
 	Kind string `json:"kind"`
 	Text string `json:"text"`
+	// Panic is the beginning of a panic's message without its values, to compare it with others.
+	Panic string `json:"panic,omitempty"`
 }
 
 // The kinds of notes.
@@ -44,6 +46,7 @@ const (
 	NoteNotUnderstood = "not-understood" // the scenario does not describe many of the answers
 	NoteExits         = "exits"          // nodes exited, and a fault explains that
 	NoteNotShown      = "not-shown"      // some nodes were not shown to hold new writes
+	NotePanic         = "panic"          // nodes logged a panic, and did not exit
 )
 
 // Worth is one condition that makes a run meaningful. If one does not hold, the run is vacuous.

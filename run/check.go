@@ -23,6 +23,7 @@ import (
 	"schism/configs/strictyaml"
 	"schism/history"
 	"schism/internal/pending"
+	"schism/run/internal/panics"
 	"schism/scenario"
 )
 
@@ -116,6 +117,7 @@ func judgeRun(ctx context.Context, dir history.RunDir) (*judgedRun, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err // keys that an interrupt left undecided say nothing about the run
 	}
+	result.Notes = append(result.Notes, panics.Notes(string(dir), h)...)
 	return &judgedRun{dir, s, h, result}, nil
 }
 

@@ -18,8 +18,9 @@ const lastRuns = 10
 const dataShare = 20
 
 // tidy removes the directories of runs that are no longer needed: those that found nothing, except
-// for the last ones and one of each cause of waste; and if the hunt takes too much space, those of
-// anomalies that others have found before, those before a finding, and undecided ones.
+// for the last ones and one of each cause of waste or kind of panic; and if the hunt takes too much
+// space, those of anomalies that others have found before, those before a finding, and undecided
+// ones.
 func (h *hunt) tidy() error {
 	found := make(map[int]bool) // by run: whether it is the first of its finding
 	for _, n := range h.state.Undecided {
@@ -27,6 +28,9 @@ func (h *hunt) tidy() error {
 	}
 	for _, cause := range h.state.Wasted {
 		found[cause.Example] = false
+	}
+	for _, p := range h.state.Panics {
+		found[p.Example] = false
 	}
 	for _, f := range h.state.Findings {
 		for _, n := range slices.Concat(f.Earlier, f.Runs) {

@@ -98,6 +98,12 @@ func (m *merger) addRuns(s *shard) {
 		sum.Runs += w.Runs
 		all.Wasted[cause] = sum
 	}
+	for _, p := range s.Panics {
+		own := p.Example
+		if p.Example += s.offset; all.addPanic(p) {
+			m.keep(s, own)
+		}
+	}
 	for _, n := range s.Undecided {
 		if all.Undecided = append(all.Undecided, s.offset+n); len(all.Undecided) <= mostSightings {
 			m.keep(s, n)

@@ -23,6 +23,7 @@ func (h *hunt) judged(n, earlier int, r *checker.Result) {
 		if r != nil {
 			verdict = r.Verdict.String()
 			h.noteBypass(n, r)
+			h.notePanics(n, r)
 		}
 		switch {
 		case seen != nil:
