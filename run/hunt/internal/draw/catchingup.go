@@ -3,6 +3,7 @@ package draw
 import (
 	"time"
 
+	"schism/history"
 	"schism/nemesis"
 )
 
@@ -13,27 +14,51 @@ const behind = 5 * time.Second
 func (e *episode) largeValues() steps {
 	e.propose("workload.rate", perSecond(16*e.refusalFactor())) // at a higher rate, the values must be smaller
 	e.pad(1 << 20)
-	last := e.brokenTransfer
-	if !e.can("kill", "delay", "load") || len(e.base.Nodes()) < FewestNodes {
-		last = func() steps { return e.catchingUp(false) }
+	plain := func() steps { return e.catchingUp(false) }
+	first, last := plain, plain
+	if e.can("kill", "delay", "load") && len(e.base.Nodes()) >= FewestNodes {
+		last = e.brokenTransfer
+		if e.elects && e.aims() && e.readsEverywhere() {
+			first = e.changingSender
+		}
 	}
 	if e.lessons.lowCapacity() { // the data of a second round can keep all processors busy for minutes
 		return last()
 	}
-	return join(e.catchingUp(false), last())
+	return join(first(), last())
 }
 
 // brokenTransfer kills a follower at each step while it gets what it has missed. A large snapshot
 // travels in parts, and both sides must agree on where it goes on. An election would begin it anew,
 // so the leader meets no fault, and the delay is short. More writes would only cost time.
 func (e *episode) brokenTransfer() steps {
+	return e.afterAbsence(func(e *episode, back steps) steps {
+		return e.atRate(0, during(e.slowInput(e.lag(unnoticed/2)), back, e.shortLives()))
+	})
+}
+
+// changingSender kills the leader while a follower gets what it has missed. The follower stays up,
+// so it must drop half a snapshot, and take another one from the next leader. Each leader lives
+// longer than the one before. A few writes may be needed to show who leads.
+func (e *episode) changingSender() steps {
+	return e.afterAbsence(func(e *episode, back steps) steps {
+		for _, trips := range []time.Duration{2, 3, 5, 8} {
+			elected := steps{{Ask: &nemesis.Ask{F: history.Read, Key: "x", At: nemesis.Leader, Background: true}}}
+			back = join(back, elected, wait(trips*e.lag(unnoticed)), lasting(e.strike("kill: leader"), e.beats(1)))
+		}
+		return e.atRate(2, during(e.slowInput(e.lag(unnoticed)), back))
+	})
+}
+
+// afterAbsence lets a follower miss writes, and needs it in the end. disturb writes the steps
+// around its return, which is the step back.
+func (e *episode) afterAbsence(disturb func(e *episode, back steps) steps) steps {
 	e = e.next(e.follower())
 	away, missed := e.fault(isolating("kill"), same), join(e.untilWritten(), wait(behind))
 	if e.can("maintain") { // it may compact the log, after which only a snapshot helps
 		missed = join(missed, during(e.strike("maintain: {at: all}")))
 	}
-	back := during(e.slowInput(e.lag(unnoticed/2)), end(away), e.shortLives())
-	return join(during(away, missed, e.atRate(0, back)), e.recovery(1), e.rely(), e.inspect())
+	return join(during(away, missed, disturb(e, end(away))), e.recovery(1), e.rely(), e.inspect())
 }
 
 // manyWrites lets a node fall behind by thousands of writes, to hundreds of keys.

@@ -30,6 +30,20 @@ func TestLargeValues_BrokenTransfer(t *testing.T) {
 	}
 }
 
+// A restart of the follower would remove what a broken transfer has left in it.
+func TestLargeValues_ChangingSender(t *testing.T) {
+	l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: time.Second}}
+	var all string
+	byRecipe(t, surveyed(t, store, "cluster.nodes=3"), "large-values", l, 1).Nemesis.Each(func(s *step) {
+		all += s.String() + "; "
+	})
+	const sweep = `^until[^;]*; kill: one-follower[^;]*; ([^k][^;]*; )*delay[^;]*; end[^;]*; ` +
+		`(ask[^;]*; wait[^;]*; kill: leader[^;]*; ){4}([^k][^;]*; )*partition[^;]*; until: written`
+	if !regexp.MustCompile(sweep).MatchString(all) {
+		t.Errorf("the steps are %s", all)
+	}
+}
+
 // The node must miss as many bytes if most clients are at followers that refuse them.
 func TestLargeValues_FollowersRefuse(t *testing.T) {
 	s := surveyed(t, store, "cluster.nodes=5", "workload.retry=none")

@@ -115,7 +115,7 @@ func inGo() []*Recipe {
 			About: "A follower falls far behind, and dies again and again while the same leader brings it back. " +
 				"It shows a leader that waits forever for the answer to a lost request or snapshot."},
 		{Name: "large-values", Scope: Theme, Weight: 1, write: (*episode).largeValues, factor: unlessCapacityIsLow,
-			About: "A node misses megabytes, and dies at each step while it catches up. " +
+			About: "A node misses megabytes. While it catches up, the leader dies, and later the node itself. " +
 				"It shows limits of frames and batches, and snapshots whose transfer cannot go on."},
 		{Name: "each-leads", Scope: Theme, Weight: 1, Needs: replicated, write: (*episode).eachLeads,
 			About: "After some episodes, each node in turn becomes the leader, and all keys are read there. " +
