@@ -37,6 +37,20 @@ func Outage(h *history.History) string {
 	return ""
 }
 
+// OutageSoFar returns how long an outage has lasted at the end of a history, if it may become an
+// anomaly by going on. Otherwise it returns 0.
+func OutageSoFar(h *history.History) time.Duration {
+	k := &timeline{h: h, reach: newReach(h)}
+	ops, _ := demand(h)
+	s := k.serviceAtMajority(ops, "")
+	for _, g := range k.outages(s) {
+		if len(s.servedIn(interval{g.to, forever})) == 0 && len(k.away(g.from)) <= 1 {
+			return g.length()
+		}
+	}
+	return 0
+}
+
 // outage finds an outage that is longer than Limits.Outage.
 func outage(k *timeline) (*checker.Anomaly, string) {
 	if k.limits.Outage == 0 {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/checker/liveness"
 	"schism/history"
 	"schism/internal/wait"
 	"schism/run/hunt/internal/causes"
@@ -20,20 +21,29 @@ import (
 const longestOvertime = stuckProof + time.Minute
 
 // overtime returns when the nth run must end, now that the search has ended. That is at once,
-// unless the time is up and the run may prove the first stuck system of the hunt.
+// unless the time is up and the run may prove the first stuck system or outage of the hunt.
 func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario, on *setup) {
-	if !errors.Is(context.Cause(search), context.DeadlineExceeded) || on.waits.Load() == 0 || h.knowsStuck() ||
-		slices.Contains(h.state.Ignore, checker.NoRecovery) {
+	if !errors.Is(context.Cause(search), context.DeadlineExceeded) || on.waits.Load() == 0 {
 		return
 	}
 	past := h.historyOf(n)
 	faults, waited := len(past.Struck()), max(past.End-lastFault(past), time.Since(time.Unix(0, on.since.Load())))
-	if faults == 0 || slices.ContainsFunc(past.Struck(), stillActive) || waited < h.usualEnd(s) {
+	anomaly := checker.NoRecovery
+	if slices.ContainsFunc(past.Struck(), stillActive) { // such a fault often lasts until a write succeeds
+		if anomaly, waited = checker.Unavailable, 0; s.LivenessLimits().Outage > 0 {
+			waited = liveness.OutageSoFar(past)
+		}
+	}
+	wanted := func() (yes bool) {
+		h.locked(func() { yes = h.state.lacks(anomaly) })
+		return yes
+	}
+	if faults == 0 || waited < h.usualEnd(s) || !wanted() {
 		return
 	}
 	run, cancel := context.WithTimeout(run, longestOvertime)
 	defer cancel()
-	for began := time.Now(); wait.For(run, time.Second) && !h.interrupted() && !h.knowsStuck(); {
+	for began := time.Now(); wait.For(run, time.Second) && !h.interrupted() && wanted(); {
 		if on.waits.Load() == 0 && len(h.historyOf(n).Struck()) > faults { // the system is back
 			return
 		}

@@ -19,24 +19,29 @@ name: store
 seed: 1
 cluster: {runtime: process, system: memory, nodes: 3}
 workload: {name: register, clients: 3, rate: 10/s, duration: 1h, stop: after-faults}
-checks: [recovery]
+timeouts: {failover: 1s, slowest: 20s}
+checks: [liveness, recovery]
 `
 	const faults = `nemesis=[{at: 1s, sequence: [{partition: [n1, rest], for: 1s}, {until: recovered, within: 1m},
 		{kill: n3, for: 30m}]}]`
+	const untilWritten = `nemesis=[{at: 1s, sequence: [{partition: [n1, rest], meanwhile: [{wait: 1s},
+		{until: written, within: 2m}]}, {kill: n3, for: 30m}]}]`
 	const limit = 20 * time.Second
 	for name, c := range map[string]struct {
-		defect          string
+		defect, faults  string
 		interrupt, most time.Duration
 		found           bool
 	}{
-		"stuck":       {"wedged", time.Hour, limit + longestOvertime, true},
-		"healthy":     {"", time.Hour, limit + 5*time.Second, false},
-		"slow":        {"deposed-loads", time.Hour, time.Minute, false},
-		"interrupted": {"wedged", limit + 5*time.Second, limit + 25*time.Second, false},
+		"stuck":       {"wedged", faults, time.Hour, limit + longestOvertime, true},
+		"outage":      {"wedged", untilWritten, time.Hour, limit + longestOvertime, true},
+		"healthy":     {"", faults, time.Hour, limit + 5*time.Second, false},
+		"no outage":   {"", untilWritten, time.Hour, limit + 5*time.Second, false},
+		"slow":        {"deposed-loads", faults, time.Hour, time.Minute, false},
+		"interrupted": {"wedged", faults, limit + 5*time.Second, limit + 25*time.Second, false},
 	} {
 		in := surveyed(t, text)
 		synctest.Test(t, func(t *testing.T) {
-			s, err := scenario.Parse("", []byte(text), faults, "cluster.options.defects=["+c.defect+"]")
+			s, err := scenario.Parse("", []byte(text), c.faults, "cluster.options.defects=["+c.defect+"]")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -50,7 +55,7 @@ checks: [recovery]
 			defer cancel()
 			on := &reuse{dir: h.path("cluster"), instead: memory.Start}
 			_, err = h.search(ctx, 1, draw.Run{Scenario: s, Recipe: &draw.Recipe{Name: "test"}}, on)
-			if took := time.Since(began); err != nil || h.knowsStuck() != c.found || took > c.most {
+			if took := time.Since(began); err != nil || len(h.state.Findings) > 0 != c.found || took > c.most {
 				t.Errorf("%s: after %v, the findings are %v; error: %v", name, took, described(h.state), err)
 			}
 			if err := on.end(t.Context()); err != nil {

@@ -129,9 +129,7 @@ func (e *examiner) repeat(
 	}
 	e.locked(func() {
 		f.doing, e.since, t.wanted, t.lastWords = why, time.Now(), f.Anomalies[0], f.LastWords
-		if patience := e.state.patience(f); !f.slow() && patience > 0 { // another bug may leave the system stuck
-			e.ends.giveUp = max(patience, 5*e.state.Learned.usualRecovery(s))
-		}
+		e.ends.giveUp = cmp.Or(e.state.waitForStuck(f, s), e.ends.giveUp)
 	})
 	needed, enough := context.WithCancel(ctx)
 	over, begun, running := make(chan trial), 0, 0
@@ -226,7 +224,7 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	if t.found == old.found && f.Share == 0 {
 		e.locked(func() { f.Missed++ })
 	}
-	if !hasty && e.surprises(one.result) {
+	if !hasty && e.surprises(one.result) || e.firstStuck(one) {
 		return e.addRun(one.dir, one.result)
 	}
 	return os.RemoveAll(one.dir)

@@ -50,6 +50,30 @@ func (f *Finding) stuck() bool { return len(f.Anomalies) > 0 && f.Anomalies[0] =
 // seemsStuck reports whether a run gave up its wait for the system.
 func seemsStuck(r *checker.Result) bool { return slices.Contains(r.IncidentKinds, history.NoService) }
 
+// waitForStuck returns how long a repetition of another anomaly waits for a stuck system; 0: until
+// the proof. That is worth it if much of the time would be spent anyway, and the hunt has no proof.
+func (s *State) waitForStuck(f *Finding, run *scenario.Scenario) time.Duration {
+	wait := max(s.patience(f), 5*s.Learned.usualRecovery(run))
+	if f.slow() || s.patience(f) == 0 || 2*wait > stuckProof && s.lacks(checker.NoRecovery) {
+		return 0
+	}
+	return wait
+}
+
+// lacks reports whether an anomaly would make the first finding with its name.
+func (s *State) lacks(anomaly string) bool {
+	named := func(f *Finding) bool { return f.Anomalies[0] == anomaly }
+	return !slices.ContainsFunc(s.Findings, named) && !slices.Contains(s.Ignore, anomaly)
+}
+
+// firstStuck reports whether a repetition of another anomaly has given up on its system, and
+// nothing else tells the user of such a run.
+func (e *examiner) firstStuck(one trial) (yes bool) {
+	e.locked(func() { yes = e.state.lacks(checker.NoRecovery) && len(e.state.Undecided) == 0 })
+	return yes && !one.cut && !e.ends.guess && one.result != nil && one.result.Verdict == checker.Unknown &&
+		seemsStuck(one.result)
+}
+
 // usualRecovery returns a time in which the system comes back if it is not stuck.
 func (l *experience) usualRecovery(s *scenario.Scenario) time.Duration {
 	usual := max(3*time.Second, 4*l.Leader.Failover, 6*s.ElectionTimeout(), 2*l.Startup)

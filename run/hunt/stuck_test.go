@@ -80,19 +80,37 @@ func TestStuck_OnlySlow(t *testing.T) {
 	})
 }
 
-// Repetitions of another anomaly do not wait for the proof that a system is stuck, and do not count
-// such a run.
+// Short repetitions of another anomaly do not wait for the proof that a system is stuck, and do not
+// count such a run. But the hunt names the first one.
 func TestStuck_OtherFinding(t *testing.T) {
 	h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}")
 	h.state.Seen[1].Took = 10 * time.Second
-	h.play = func(_ context.Context, _ *scenario.Scenario, _ string, on *setup) (*checker.Result, error) {
+	h.play = func(_ context.Context, _ *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 		if on.ends.giveUp < 20*time.Second || on.ends.giveUp > 30*time.Second {
 			t.Errorf("a repetition gives up after %v", on.ends.giveUp)
 		}
-		return &checker.Result{IncidentKinds: []string{history.NoService}}, nil
+		return &checker.Result{Verdict: checker.Unknown, IncidentKinds: []string{history.NoService}}, os.MkdirAll(dir, 0o755)
 	}
 	if err := h.examiner.examineAll(t.Context()); err != nil || h.state.Findings[0].Share > 0 {
 		t.Errorf("%s %v", h.state.Findings[0].Often(), err)
+	}
+	if kept := h.state.Undecided; len(kept) != 1 || !exists(h.runDir(kept[0])) {
+		t.Errorf("the undecided runs are %v, want one with its directory", kept)
+	}
+}
+
+// Long repetitions would give up just before the proof, so they wait for it, once.
+func TestStuck_OtherFindingWithLongRuns(t *testing.T) {
+	h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}")
+	h.state.Seen[1].Took = time.Minute
+	s, err := h.Parse()
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := h.state.waitForStuck(h.state.Findings[0], s)
+	see(t, h, buggy(on(checker.NoRecovery, "pause")), "{pause: n1, for: 1s}")
+	if later := h.state.waitForStuck(h.state.Findings[0], s); first != 0 || later == 0 {
+		t.Errorf("they give up after %v, and then after %v; want only the latter", first, later)
 	}
 }
 
