@@ -28,11 +28,10 @@ func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario
 	}
 	past := h.historyOf(n)
 	faults, waited := len(past.Struck()), max(past.End-lastFault(past), time.Since(time.Unix(0, on.since.Load())))
-	anomaly := checker.NoRecovery
+	anomaly, longest := checker.NoRecovery, longestOvertime
 	if slices.ContainsFunc(past.Struck(), stillActive) { // such a fault often lasts until a write succeeds
-		if anomaly, waited = checker.Unavailable, 0; s.LivenessLimits().Outage > 0 {
-			waited = liveness.OutageSoFar(past)
-		}
+		anomaly, waited = checker.Unavailable, liveness.OutageSoFar(past)
+		longest = min(longest, s.LivenessLimits().Outage*5/4-waited)
 	}
 	wanted := func() (yes bool) {
 		h.locked(func() { yes = h.state.lacks(anomaly) })
@@ -41,7 +40,7 @@ func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario
 	if faults == 0 || waited < h.usualEnd(s) || !wanted() {
 		return
 	}
-	run, cancel := context.WithTimeout(run, longestOvertime)
+	run, cancel := context.WithTimeout(run, longest)
 	defer cancel()
 	for began := time.Now(); wait.For(run, time.Second) && !h.interrupted() && wanted(); {
 		if on.waits.Load() == 0 && len(h.historyOf(n).Struck()) > faults { // the system is back
@@ -50,7 +49,7 @@ func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario
 		if time.Since(began) >= lastReads {
 			h.saysOvertime.Do(func() {
 				h.o.Say("the time is up, but the system of run %d seems stuck; the hunt waits up to %v for the proof, "+
-					"unless you interrupt it", n, longestOvertime)
+					"unless you interrupt it", n, longest.Round(time.Second))
 			})
 		}
 	}

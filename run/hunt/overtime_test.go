@@ -33,7 +33,7 @@ checks: [liveness, recovery]
 		found           bool
 	}{
 		"stuck":       {"wedged", faults, time.Hour, limit + longestOvertime, true},
-		"outage":      {"wedged", untilWritten, time.Hour, limit + longestOvertime, true},
+		"outage":      {"wedged", untilWritten, time.Hour, 70 * time.Second, true},
 		"healthy":     {"", faults, time.Hour, limit + 5*time.Second, false},
 		"no outage":   {"", untilWritten, time.Hour, limit + 5*time.Second, false},
 		"slow":        {"deposed-loads", faults, time.Hour, time.Minute, false},
