@@ -55,6 +55,10 @@ const mostOfLog = 1 << 20
 var crash = lazy.Regexp(`(?m)^(panic: |fatal error: |SIG[A-Z]+: |Kernel pid terminated |` +
 	`init terminating in |SUMMARY: AddressSanitizer: \D).*$`)
 
+// failedChild matches the innermost error of an Erlang supervisor that could not start. The node's
+// own last line leaves that out.
+var failedChild = lazy.Regexp(`(?m)^.*(failed_to_start_child,.{1,200})`)
+
 // rustPanic matches the place of a panic in Rust, and its message. Since Rust 1.73 that has a line
 // of its own. A program may outlive the panic of a thread, so it counts only near the end of a log.
 var rustPanic = lazy.Regexp(`(?m)^thread .* panicked at (.*:\n)?.*$`)
@@ -88,7 +92,7 @@ func LastWords(log io.ReaderAt, from, to int64) string {
 	if err != nil {
 		return ""
 	}
-	plain := logline.WithoutColours(string(text))
+	plain := strings.ReplaceAll(logline.WithoutColours(string(text)), "\r\n", "\n")
 	return logline.WithPlace(bestLine([]byte(plain)), plain)
 }
 
@@ -97,6 +101,9 @@ func bestLine(text []byte) string {
 		return string(line)
 	}
 	if line := crash().Find(text); line != nil {
+		if children := failedChild().FindAllSubmatch(text, -1); children != nil {
+			return string(children[len(children)-1][1])
+		}
 		return string(line)
 	}
 	if lines := rustPanic().Find(text[max(0, len(text)-afterDenial):]); lines != nil {

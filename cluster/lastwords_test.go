@@ -14,7 +14,9 @@ func TestLastWords(t *testing.T) {
 		"Caused by: a\nCaused by: an old epoch\n\tat main\nExiting JVM\n":             "an old epoch",
 		"Exception in thread \"main\" no join\n\tat main\nclosed\n\tat run\n":         "no join",
 		"Kernel pid terminated (a)\n\nCrash dump is being written to: b...done\n":     "Kernel pid terminated (a)",
-		"SUMMARY: AddressSanitizer: SEGV\n==7==ABORTING\n":                            "SUMMARY: AddressSanitizer: SEGV",
+		"{failed_to_start_child,a,{failed_to_start_child,b,eof}}\r\ninit terminating in do_boot ({_})\r\n": "" +
+			"failed_to_start_child,b,eof}}",
+		"SUMMARY: AddressSanitizer: SEGV\n==7==ABORTING\n": "SUMMARY: AddressSanitizer: SEGV",
 
 		"db: log.c:7: put: Assertion `n' failed.\n#0 abort\n":       "db: log.c:7: put: Assertion `n' failed.",
 		"F0102 03:04:05 log.cc:7] no term\n*** trace: ***\n":        "F0102 03:04:05 log.cc:7] no term",
