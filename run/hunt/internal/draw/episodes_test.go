@@ -1,10 +1,12 @@
 package draw
 
 import (
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // everything lets the bundled store have every recipe.
@@ -89,6 +91,32 @@ func TestSparingClients(t *testing.T) {
 		one := byRecipe(t, s, "late-answers", Lessons{Leader: Leadership{Forwards: forwards}}, 1)
 		if text := inLine(one.Nemesis[0].Steps...); strings.Contains(text, "load: 8/s") != forwards {
 			t.Errorf("forwards is %v, and the episode is %s", forwards, text)
+		}
+	}
+}
+
+// Times in beats must stay within the limits of the faults and the clients, however quick or slow
+// the system is. Otherwise a hunt never uses that recipe there.
+func TestRecipes_AnyElectionTimeout(t *testing.T) {
+	spaces := make(map[string]*Space)
+	for _, election := range []string{"50ms", "250ms", "1s", "4s"} {
+		spaces[election] = surveyed(t, "name: etcd\ncluster: {system: etcd, nodes: 3}", "timeouts.election="+election)
+	}
+	applies := func(r *Recipe, s *Space) (err error) {
+		l := Lessons{Pace: Pace{Latency: time.Millisecond}, Moments: someCalls()}
+		for n := 1; n < 8*GroupSize; n += GroupSize {
+			if _, err = tryRecipe(t, s, r.Name, l, n); err == nil || errors.Is(err, errRefused) {
+				break
+			}
+		}
+		return err
+	}
+	for _, r := range spaces["1s"].recipes {
+		usual := applies(r, spaces["1s"])
+		for election, s := range spaces {
+			if err := applies(r, s); err != nil && usual == nil || errors.Is(err, errRefused) {
+				t.Errorf("with elections after %s, %s %v", election, r.Name, err)
+			}
 		}
 	}
 }

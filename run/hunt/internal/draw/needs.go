@@ -31,8 +31,9 @@ var needs = map[string]need{
 		retry := w.base.Workload.Retry
 		return retry != "" && retry != workload.RetryNone && w.attempt() <= enoughTime
 	}},
-	"short-timeouts": {"clients that give up before a failover is over",
-		func(w *writer) bool { return w.base.Workload.Timeout <= w.beats(failover) }},
+	"short-timeouts": {"clients that give up before a failover is over, or as soon as they can", func(w *writer) bool {
+		return w.base.Workload.Timeout <= max(w.beats(failover), w.lessons.shortTimeout())
+	}},
 	"three-nodes": {"at least three nodes",
 		func(w *writer) bool { return len(w.base.Nodes()) >= FewestNodes }},
 }

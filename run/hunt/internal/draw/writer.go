@@ -104,8 +104,10 @@ func filter[T any](list []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(list), func(one T) bool { return !keep(one) })
 }
 
+// beats is never shorter than the least delay that a scenario accepts, for a link or a disk.
 func (w *writer) beats(n float64) time.Duration {
-	return time.Duration(n * float64(w.beat)).Round(10 * time.Millisecond)
+	const least = 50 * time.Millisecond
+	return max(least, time.Duration(n*float64(w.beat)).Round(10*time.Millisecond))
 }
 
 // lag is beats for a delay under which the cluster must still work. However slow its elections are,
