@@ -67,7 +67,7 @@ func (s *State) lacks(anomaly string) bool {
 }
 
 // firstStuck reports whether a repetition of another anomaly has given up on its system, and
-// nothing else tells the user of such a run.
+// the hunt has not reported such a run yet.
 func (e *examiner) firstStuck(one trial) (yes bool) {
 	e.locked(func() { yes = e.state.lacks(checker.NoRecovery) && len(e.state.Undecided) == 0 })
 	return yes && !one.cut && !e.ends.guess && one.result != nil && one.result.Verdict == checker.Unknown &&
