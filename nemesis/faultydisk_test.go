@@ -135,6 +135,19 @@ func TestPowerLoss_AllNodesAtOnce(t *testing.T) {
 	})
 }
 
+func TestPowerLoss_PrefersALiveFollower(t *testing.T) {
+	for _, kind := range []string{"power-loss", "torn-power-loss"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := &faultyWorld{}
+			playFaulty(t, w, "{at: 1s, times: 3, sequence: [{kill: [n1, n3, n5], meanwhile: [{"+kind+
+				": one-follower, for: 1s}]}]}")
+			if want := slices.Repeat([]string{"n4 [n2]"}, 3); !slices.Equal(w.lost, want) {
+				t.Errorf("%s struck, with the nodes that ran: %v, want %v", kind, w.lost, want)
+			}
+		})
+	}
+}
+
 func TestPowerLoss_WithoutLoss(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		rec := playFaulty(t, &faultyWorld{noLoss: true}, "{at: 1s, for: 1s, power-loss: n1}")

@@ -266,7 +266,7 @@ func (n *Nemesis) picker(step *Step, random *rand.Rand) *Picker {
 	p.within(n.Env.Layout, step)
 	p.prefer(n.Env.roster(), step)
 	if step.Fault != nil {
-		if kind, _ := Find(step.Fault.Kind()); kind.Form.Class == StopsNodes {
+		if kind, _ := Find(step.Fault.Kind()); kind.Form.Class == StopsNodes || slices.Contains(kind.Effects(), "kill") {
 			p.up = n.Env.down.free
 		}
 	}
