@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"schism/checker"
@@ -50,14 +51,22 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 	}
 	if err = last.Read(ctx, process); err == nil {
 		last.ReadLists(ctx)
-		waiting, stop := r.impatient(asked)
-		defer stop()
-		err = r.health.AwaitRecovery(waiting, r.end(&last))
+		err = r.awaitRecovery(asked, &last)
 	}
 	if ctx.Err() != nil {
 		err = errors.Join(err, r.journal.recordInterrupt("during the last reads"))
 	}
 	return err
+}
+
+// awaitRecovery waits until the system serves again, or the wait could add little.
+func (r *run) awaitRecovery(asked context.Context, last *final.Reader) error {
+	ctx, stop := r.impatient(asked)
+	var judging sync.WaitGroup
+	defer judging.Wait()
+	defer stop()
+	judging.Go(func() { r.judgeLastReads(ctx, stop) })
+	return r.health.AwaitRecovery(ctx, r.end(last))
 }
 
 // endsInLongOutage reports whether a run with large values is already unavailable, and its outage
@@ -82,7 +91,7 @@ func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFun
 		return context.WithTimeout(ctx, hurry)
 	}
 	if r.o.GiveUp == 0 {
-		return ctx, func() {}
+		return context.WithCancel(ctx)
 	}
 	if r.o.StopAt != "" && r.journal.halted.Load() {
 		return context.WithTimeout(ctx, min(r.o.GiveUp, 3*time.Second+2*r.bounds.startup))

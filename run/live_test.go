@@ -6,8 +6,11 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"schism/checker"
+	"schism/cluster"
+	"schism/run/internal/memory"
 )
 
 // lines keeps the lines that a run prints.
@@ -64,6 +67,36 @@ func TestRun_StopAt(t *testing.T) {
 			outcome, h := mustRun(t.Context(), t, s, o)
 			if outcome.Result.Verdict != checker.Invalid || (h.Halted != nil) != stops {
 				t.Errorf("the run is %v, and was halted by %v", outcome.Result.Verdict, h.Halted)
+			}
+		})
+	}
+}
+
+// The last reads show a loss, and a dead replica would make the run wait for minutes.
+func TestRun_StopOnAnomaly_LastReads(t *testing.T) {
+	for name, c := range map[string]struct {
+		then         memory.Failure
+		known        []string
+		stale, stuck bool
+	}{
+		"a new anomaly": {then: memory.ForgetsAll, stale: true},
+		"none":          {stuck: true},
+		"a known one": {then: memory.ForgetsAll, known: []string{checker.StaleRead, checker.LostWrite},
+			stale: true, stuck: true},
+	} {
+		virtually(t, name, func(t *testing.T) {
+			o := inMemory(t)
+			var store *memory.Cluster
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { store = m; return m })
+			o.StopOnAnomaly, o.Hunt.Known, o.Hunt.Played = true, c.known, func() { store.Break(c.then) }
+			s := cutLeader(t, "cluster.nodes=3", "cluster.system=plain-memory", "checks=[linearizable, recovery]",
+				"timeouts.failover=300ms", "cluster.options.defects=[deposed-dead]", "workload.clients=6",
+				"nemesis=[{at: 1s, for: 1s, partition: [n1, rest]}]")
+			outcome, h := mustRun(t.Context(), t, s, o)
+			r := outcome.Result
+			if found(r, checker.StaleRead) != c.stale || found(r, checker.NoRecovery) != c.stuck ||
+				(h.End > time.Minute) != c.stuck {
+				t.Errorf("the run has found %v after %v", r.Found(), h.End)
 			}
 		})
 	}

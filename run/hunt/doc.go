@@ -46,7 +46,8 @@
 //     strike the calls that are frequent.
 //
 // A run may end at its first anomaly, but never at a wrong answer that a finding already has
-// (verdicts.go). A run that ends early skips episodes and moments, which get their turn back.
+// (verdicts.go). That may also be in its last reads: it then does not wait for a stuck system. A run
+// that ends early skips episodes and moments, which get their turn back.
 //
 // # How a finding is examined
 //
