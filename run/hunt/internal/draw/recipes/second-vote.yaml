@@ -1,5 +1,6 @@
 # A voter restarts before it hears from the leader that it has elected, and a node that missed the
-# election asks it in the same term. It shows votes that are not saved, and so are given twice.
+# election asks it in the same term. It shows votes that are not saved or lack an fsync, and so
+# are given twice.
 weight: 2
 needs: [elections, known-leader]
 set: {workload: {name: register, mix: {read: 1, write: 4}, write-once: 30%}}
@@ -12,7 +13,7 @@ steps:
         name: rival
         meanwhile:
           - {until: leader changed, within: $patience}
-          - kill: one-follower
+          - $(kill|power-loss|power-loss): one-follower
             name: voter
             meanwhile:
               - {end: slow}

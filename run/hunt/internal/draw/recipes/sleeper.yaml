@@ -11,9 +11,14 @@ steps:
       - {until: written, within: $patience}
       - {kill: $(all|leader), for: 10ms}
       - {until: written, within: $patience}
-      - wait: $beats(0.33)
-      - kill: leader
+      - delay: {by: $lag($(0.25|0.33)), links: all->all} # the news of the last commits dies on its way
+        name: slow
         meanwhile:
-          - delay: {by: $lag($(0.17|0.33)), links: all->all}
-            meanwhile: [{kill: all, for: 10ms}, {end: asleep}, {wait: $beats(3)}]
-          - {until: written, within: $patience}
+          - wait: $beats(0.33)
+          - kill: leader
+            meanwhile:
+              - {kill: all, for: 10ms}
+              - {end: asleep}
+              - {wait: $beats(3)}
+              - {end: slow}
+              - {until: written, within: $patience}
