@@ -22,6 +22,9 @@ func (f *Finding) shrinkable() bool {
 	return !f.ready() && (f.Share > 0 || f.Missed < lastCheck+len(f.Runs)-1)
 }
 
+// rare reports whether a finding has not come back, although its scenario has run several times.
+func (f *Finding) rare() bool { return f.Share == 0 && f.Missed >= confirm }
+
 // next returns the free finding that the hunt can finish soonest. Urgent ones come first, and
 // polishing waits until no other finding can gain. It is nil if all are examined, or if it is too
 // early or too late to polish one.
@@ -96,7 +99,7 @@ func (s *State) urgent(f *Finding) bool {
 func (s *State) urgency() int {
 	const pile = 3
 	urgent := len(slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool { return !s.urgent(f) }))
-	promising := func(f *Finding) bool { return s.urgent(f) && (f.Share > 0 || f.Missed < confirm) }
+	promising := func(f *Finding) bool { return s.urgent(f) && !f.rare() }
 	switch {
 	case urgent > 0 && !s.lasts(s.For/3), urgent >= pile && s.Spent > firstSearch:
 		return 1

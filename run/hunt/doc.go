@@ -45,9 +45,9 @@
 //     before it. Renames and truncates come first, then the rarest kinds (moments.go). Disk errors
 //     strike the calls that are frequent.
 //
-// A run may end at its first anomaly, but never at a wrong answer that a finding already has
-// (verdicts.go). That may also be in its last reads: it then does not wait for a stuck system. A run
-// that ends early skips episodes and moments, which get their turn back.
+// A run may end at its first anomaly. If that is in its last reads, it does not wait for a stuck
+// system. It goes on after a wrong answer that a finding already has, unless that finding is rare
+// (verdicts.go). A run that ends early skips episodes and moments, which get their turn back.
 //
 // # How a finding is examined
 //

@@ -161,9 +161,12 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 
 // wrongAnswers returns the anomalies of the findings after which a system works as before. No run
 // of the search stops at one: a bug that any election shows would cost many recipes their turn.
+// But a rare finding waits for a better run, which may get stuck for minutes if it goes on.
 func (s *State) wrongAnswers() (all []string) {
 	for _, f := range s.Findings {
-		all = union(all, f.Anomalies)
+		if !f.rare() {
+			all = union(all, f.Anomalies)
+		}
 	}
 	return slices.DeleteFunc(all, func(name string) bool {
 		return name == checker.CrashedNode || name == checker.Unavailable || isLoss(name)
