@@ -281,34 +281,50 @@ func (m *mover) ask(ctx context.Context, do func(context.Context, cluster.Node) 
 }
 
 // listed reports whether most of the other members list the node as a voter, or do not list it.
-// Any two such majorities share a member, so an old list alone proves nothing.
+// Any two such majorities share a member, so an old list alone proves nothing. Another node that
+// is leaving counts as a member if such a list has it.
 func (m *mover) listed(ctx context.Context, in bool) (proved bool, seen string) {
 	ctx, cancel := context.WithTimeout(ctx, min(askBound, m.limit/2))
 	defer cancel()
+	type witness struct {
+		node string
+		list map[string]bool // nil: it does not show the change
+	}
 	others := m.Roster.with(member)
-	witnesses := make(chan bool, len(others))
-	for _, node := range others {
+	asked := slices.DeleteFunc(m.Roster.with(member, leaving), func(node string) bool { return node == m.node })
+	witnesses := make(chan witness, len(asked))
+	for _, node := range asked {
 		go func() {
 			list, err := m.Members.List(ctx, m.at(node))
-			votes, there := list[m.node]
-			for name := range list { // an entry without a known name may be the node
-				there = there || !slices.Contains(m.Roster.nodes, name)
+			if err != nil || !list[node] || !m.shows(list, in) {
+				list = nil
 			}
-			witnesses <- err == nil && list[node] && (in && votes || !in && !there)
+			witnesses <- witness{node, list}
 		}()
 	}
-	count := 0
-	for range others {
-		if <-witnesses {
-			count++
+	agree, count := make(map[string]bool), 0
+	for i := 0; i < len(asked) && !proved; i++ {
+		w := <-witnesses
+		agree[w.node] = w.list != nil
+		for _, node := range asked {
+			if w.list[node] && !slices.Contains(others, node) && slices.Contains(others, w.node) {
+				others = append(others, node)
+			}
 		}
+		count = len(slices.DeleteFunc(slices.Clone(others), func(node string) bool { return !agree[node] }))
 		proved = 2*count > len(others)
-		if proved {
-			break
-		}
 	}
 	verb := map[bool]string{true: "list", false: "no longer list"}[in]
 	return proved, fmt.Sprintf("%d of %d other members %s %s", count, len(others), verb, m.node)
+}
+
+// shows reports whether a list has the node as a voter, or certainly lacks it.
+func (m *mover) shows(list map[string]bool, in bool) bool {
+	votes, there := list[m.node]
+	for name := range list { // an entry without a known name may be the node
+		there = there || !slices.Contains(m.Roster.nodes, name)
+	}
+	return in && votes || !in && !there
 }
 
 // knowsItself reports whether the new node has joined the others, and not begun a cluster of its

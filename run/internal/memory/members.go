@@ -63,6 +63,8 @@ func (members) Remove(ctx context.Context, at cluster.Node, name string) error {
 	_ = ask(ctx, at, func(c *Cluster, n *node) { // the next call has the same error
 		if c.has(keepsRemoval) && n.leader == at.Name {
 			n.omits = name
+		} else if c.has(listsEarly) && n.leader == at.Name && slices.Equal(n.lists, c.members) {
+			n.lists = slices.DeleteFunc(slices.Clone(n.lists), func(n string) bool { return n == name })
 		}
 	})
 	return change(ctx, at, func(c *Cluster) error {
