@@ -72,12 +72,8 @@ func (all *moments) learn(s *scenario.Scenario, dir history.RunDir) {
 	all.each(conditions, func(i int, m *moment) {
 		if c.Awaited[i].Saw != "" {
 			m.Struck++
-			return
-		}
-		m.Missed++
-		if len(m.Causes) > 1 { // the cause whose turn it was makes room for another
-			turn := m.Struck % len(m.Causes)
-			m.Causes = slices.Delete(m.Causes, turn, turn+1)
+		} else {
+			m.Missed++
 		}
 	})
 	for _, k := range c.Kinds {
@@ -87,6 +83,12 @@ func (all *moments) learn(s *scenario.Scenario, dir history.RunDir) {
 		}
 		if k.Call != "" {
 			all.add(k, true)
+		}
+	}
+	occasions := draw.Provokers(c.Occasions)
+	for _, m := range *all {
+		if m.Call == "" || s.Nemesis.OnDisk() { // other runs count no calls
+			m.Causes.Weigh(occasions)
 		}
 	}
 }
@@ -99,18 +101,23 @@ func (all *moments) add(k *census.Kind, after bool) {
 		}
 		i, *all = len(*all), append(*all, &moment{Kind: census.Kind{Line: k.Line, Call: k.Call}, After: after})
 	}
-	(*all)[i].Runs++
-	(*all)[i].Add(k.Count, draw.Provokers(k.Causes)...)
+	m := (*all)[i]
+	m.Runs, m.Count = m.Runs+1, m.Count+k.Count
+	m.Causes.Add(draw.Provokers(k.Causes)...)
 }
 
 // makeRoom reports whether there is room for another call, or another line. It may forget one that
-// a single run has shown: that most likely has a value which the masking has missed.
+// it cannot provoke, such as a line of a crash report. Or else one that a single run has shown: that
+// most likely has a value which the masking has missed.
 func (all *moments) makeRoom(call bool) bool {
 	same := all.only(call)
 	if len(same) < mostMoments {
 		return true
 	}
-	i := slices.IndexFunc(same, func(m *moment) bool { return m.Runs == 1 && m.Struck == 0 })
+	i := slices.IndexFunc(same, func(m *moment) bool { return len(m.Causes) == 0 })
+	if i < 0 {
+		i = slices.IndexFunc(same, func(m *moment) bool { return m.Runs == 1 && m.Struck == 0 })
+	}
 	if i >= 0 {
 		*all = slices.DeleteFunc(*all, func(m *moment) bool { return m == same[i] })
 	}
@@ -135,7 +142,7 @@ func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	})
 	for _, m := range sorted {
 		own := draw.Moment(*m)
-		own.Causes = slices.Clone(m.Causes)
+		own.Causes = m.Causes.Likely()
 		if len(own.Causes) > 0 {
 			due = append(due, own)
 		}

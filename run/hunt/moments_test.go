@@ -93,6 +93,48 @@ func TestMoments_Schedules(t *testing.T) {
 	}
 }
 
+// The first sighting of a kind follows some fault by chance. The hunt uses the fault that it follows
+// most often, with the maintenance that came during it.
+func TestMoments_LikeliestCause(t *testing.T) {
+	chance := census.Cause{Fault: "partition: [n1, rest]", Came: 1}
+	sure := census.Cause{Fault: "kill: one", Lasted: time.Second, Recovery: true, Maintained: true, Came: 1}
+	var all moments
+	for run := range 10 {
+		came := sure
+		if run == 0 {
+			came = chance
+		}
+		chance.Fault = fmt.Sprintf("partition: [n%d, rest]", 1+run%3)
+		learnFrom(t, &all, census.Census{Occasions: census.Causes{chance, sure},
+			Kinds: []*census.Kind{{Line: "loading a snapshot", Count: 1, Causes: census.Causes{came}}}})
+	}
+	if got := all.due(draw.Shard{})[0].Causes; len(got) != 1 || got[0].Came != 9 || got[0].Of != 9 {
+		t.Errorf("the causes are %+v", got)
+	}
+	space := surveyOf(t, draw.Base{Text: []byte("name: etcd\ncluster: {system: etcd}"), Only: []string{"at-moments"}})
+	var steps string
+	atMoments(t, space, all, 100).Nemesis.Each(func(step *nemesis.Step) { steps += step.String() + "; " })
+	if !regexp.MustCompile(`kill: .*maintain: .*log: loading a snapshot`).MatchString(steps) {
+		t.Errorf("the steps are %s", steps)
+	}
+}
+
+// A crash report has hundreds of lines, and comes in many runs.
+func TestMoments_CrashReport(t *testing.T) {
+	var report census.Census
+	for i := range mostMoments {
+		report.Kinds = append(report.Kinds,
+			&census.Kind{Line: fmt.Sprint("register ", i), Causes: census.Causes{{Fault: "disk-error: {at: all}"}}})
+	}
+	var all moments
+	learnFrom(t, &all, report)
+	learnFrom(t, &all, report)
+	learnFrom(t, &all, census.Census{Kinds: []*census.Kind{{Line: "elected", Causes: census.Causes{{}}}}})
+	if due := all.due(draw.Shard{}); len(due) != 1 || due[0].Line != "elected" {
+		t.Errorf("these are due: %v", due)
+	}
+}
+
 // A slow system has time for few moments, so the risky ones come before the rare ones.
 func TestMoments_RiskyFirst(t *testing.T) {
 	var shown census.Census

@@ -40,18 +40,20 @@ func TestTaker(t *testing.T) {
 		p.log("east", "started")
 		p.log("west", "started")
 		taker := Take(p, true, func() string { return "east t1" })
-		note := func(phase history.Phase) {
+		note := func(id int, text string, phase history.Phase) {
 			time.Sleep(950 * time.Millisecond)
 			taker.Note(history.Event{Process: history.Nemesis, F: "kill", Value: history.Encode(history.Fault{
-				ID: 1, Phase: phase, Text: "kill: nodes of a", What: "east",
+				ID: id, Phase: phase, Text: text, What: "east",
 				Targets: map[string][]string{"nodes of a": {"east"}}, Effects: history.On([]string{"east"}, history.Down),
 			})})
 			synctest.Wait()
 		}
+		p.log("east", "applied 6")
 		p.log("west", "applied 7\napplied 8\n\tat a stack frame\n12:00")
-		note(history.FaultStart)
+		note(1, "kill: nodes of a", history.FaultStart)
 		p.log("west", "lost east")
-		note(history.FaultEnd)
+		note(2, "maintain: {}", history.FaultStart)
+		note(1, "", history.FaultEnd)
 		p.calls["east"] = map[string]int{"truncate east/wal": 3}
 		dir := history.RunDir(p.dir)
 		if err := taker.End(dir); err != nil {
@@ -62,8 +64,9 @@ func TestTaker(t *testing.T) {
 		for _, k := range c.Kinds {
 			got += fmt.Sprintln(k.Line+k.Call, k.Count, k.Causes)
 		}
-		const want = "truncate */wal 3 [{kill: leader 1s 100ms true}]\napplied * 2 [{ 0s 1s false}]\n" +
-			"lost * 1 [{kill: leader 0s 1s false}]\n"
+		got += fmt.Sprintln(len(c.Occasions), "occasions")
+		const want = "truncate */wal 3 [{kill: leader 2s 100ms true true 1 0}]\napplied * 3 [{ 0s 1s false false 1 0}]\n" +
+			"lost * 1 [{kill: leader 0s 1s false false 1 0}]\n5 occasions\n"
 		if err != nil || got != want {
 			t.Errorf("got\n%swant\n%s%v", got, want, err)
 		}

@@ -26,9 +26,10 @@ type Taker struct {
 	disks   cluster.DiskCalls // nil: the disks do not count calls
 	leaders func() string
 
-	turns chan turn
-	done  chan struct{} // closed when all turns are counted
-	kinds map[[2]string]*Kind
+	turns     chan turn
+	done      chan struct{} // closed when all turns are counted
+	kinds     map[[2]string]*Kind
+	occasions Causes
 
 	mu      sync.Mutex // guards the rest
 	begun   map[int]turn
@@ -98,10 +99,15 @@ func (t *Taker) turnOf(e history.Event) (next turn, ok bool) {
 	switch f, _ := history.FaultOf(e); {
 	case f.Phase == history.FaultStart && f.What != "":
 		next.Fault, next.killed = t.alone(f), f.Effects[history.Down]
+		for id, outer := range t.begun {
+			outer.Maintained = outer.Maintained || next.IsMaintenance()
+			t.begun[id] = outer
+		}
 		t.begun[f.ID] = next
 	case f.Phase == history.FaultEnd:
 		begun := t.begun[f.ID]
 		next.Fault, next.killed, next.Lasted = begun.Fault, begun.killed, rounded(time.Since(begun.at))
+		next.Maintained = begun.Maintained
 		delete(t.begun, f.ID)
 	default:
 		return next, false
@@ -147,7 +153,7 @@ func (t *Taker) End(dir history.RunDir) error {
 	kinds := slices.SortedFunc(maps.Values(t.kinds), func(a, b *Kind) int {
 		return strings.Compare(a.Line+"\n"+a.Call, b.Line+"\n"+b.Call)
 	})
-	return (&Census{kinds, t.awaited}).save(dir)
+	return (&Census{kinds, t.occasions, t.awaited}).save(dir)
 }
 
 // count counts at each turn what has come since the one before.
@@ -163,30 +169,47 @@ func (t *Taker) count() {
 		calls := t.calls()
 		close(next.marked)
 		last.Within = rounded(next.at.Sub(last.at))
+		last.Came = 1
+		var killed, others []string
 		for _, node := range t.nodes {
-			cause := last.Cause
-			cause.Recovery = last.Lasted > 0 && slices.Contains(last.killed, node)
-			for call, n := range calls[node] {
-				name, files, _ := strings.Cut(call, " ")
-				t.add("", name+" "+logline.Glob(files, t.nodes...), n, cause)
-			}
-			for line, n := range t.kindsOf(logs[node]) {
-				t.add(line, "", n, cause)
+			if last.Lasted > 0 && slices.Contains(last.killed, node) {
+				killed = append(killed, node)
+			} else {
+				others = append(others, node)
 			}
 		}
+		t.follow(last.Cause, others, logs, calls)
+		last.Recovery = true
+		t.follow(last.Cause, killed, logs, calls)
 		last = next
 	}
 }
 
-func (t *Taker) add(line, call string, n int, c Cause) {
-	key := [2]string{line, call}
-	if t.kinds[key] == nil {
-		if len(t.kinds) == mostKinds {
-			return
-		}
-		t.kinds[key] = &Kind{Line: line, Call: call}
+// follow counts what some nodes have done after a cause.
+func (t *Taker) follow(c Cause, nodes []string, logs map[string]iter.Seq[string], calls map[string]map[string]int) {
+	if len(nodes) == 0 {
+		return
 	}
-	t.kinds[key].Add(n, c)
+	t.occasions.Add(c)
+	counts := make(map[[2]string]int)
+	for _, node := range nodes {
+		for call, n := range calls[node] {
+			name, files, _ := strings.Cut(call, " ")
+			counts[[2]string{1: name + " " + logline.Glob(files, t.nodes...)}] += n
+		}
+		for line, n := range t.kindsOf(logs[node]) {
+			counts[[2]string{line}] += n
+		}
+	}
+	for key, n := range counts {
+		if t.kinds[key] == nil && len(t.kinds) < mostKinds {
+			t.kinds[key] = &Kind{Line: key[0], Call: key[1]}
+		}
+		if k := t.kinds[key]; k != nil {
+			k.Count += n
+			k.Causes.Add(c)
+		}
+	}
 }
 
 // calls counts the calls of each node since the last count.

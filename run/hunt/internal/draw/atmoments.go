@@ -98,6 +98,9 @@ func (e *episode) atMoment(m Moment, strikeAt striker) steps {
 	if lasted >= time.Second {
 		absence = e.busy(absence)
 	}
+	if cause.Maintained {
+		absence = join(absence, e.maintenance(nemesis.All))
+	}
 	trigger.End = provoker.Name
 	return during(provoker, absence, steps{trigger}, strike)
 }
@@ -125,13 +128,13 @@ func (w *writer) waitFor(m Moment, c census.Cause) time.Duration {
 	return min(within*time.Duration(1+m.Missed), longestWait)
 }
 
-// cause chooses what is to provoke a moment: the causes that the run can have take turns. The step
-// has no fault if there is none. A line that came without a fault may have been part of the first
+// cause chooses what is to provoke a moment: the causes that the run can have take turns, the
+// likeliest first. The step has no fault if there is none. A line that came without a fault may have been part of the first
 // start, so its first strike has a fault if it can.
 func (e *episode) cause(m Moment) (census.Cause, step) {
 	var longest time.Duration
 	for i := range m.Causes {
-		c := m.Causes[(m.Struck+i)%len(m.Causes)]
+		c := m.Causes[(m.Struck+m.Missed+i)%len(m.Causes)]
 		longest = max(longest, c.Within)
 		if c.Fault == "" {
 			if m.Call != "" || m.Struck > 0 {
@@ -187,7 +190,7 @@ func Provokers(causes []census.Cause) (all []census.Cause) {
 		case kind.Traits.Like == "kill":
 			c.Fault, c.Lasted = "kill: one", 100*time.Millisecond
 		case !stops && kind.Form.Class != nemesis.CutsLinks && kind.Form.Class != nemesis.StrainsLinks:
-			c = census.Cause{Within: c.Within}
+			c = census.Cause{Within: c.Within, Came: c.Came}
 		}
 		all = append(all, c)
 	}
@@ -202,7 +205,7 @@ func atAllNodes(c census.Cause) census.Cause {
 	if m, ok := fault.(*nemesis.Maintain); ok {
 		task.Task = m.Task
 	}
-	return census.Cause{Fault: task.String(), Within: c.Lasted + c.Within}
+	return census.Cause{Fault: task.String(), Within: c.Lasted + c.Within, Came: c.Came}
 }
 
 // crashesAt returns the kinds of crashes for a call, or for a line if that is empty. The more a

@@ -54,10 +54,7 @@ func (e *episode) changingSender() steps {
 // around its return, which is the step back.
 func (e *episode) afterAbsence(disturb func(e *episode, back steps) steps) steps {
 	e = e.next(e.follower())
-	away, missed := e.fault(isolating("kill"), same), join(e.untilWritten(), wait(behind))
-	if e.can("maintain") { // it may compact the log, after which only a snapshot helps
-		missed = join(missed, during(e.strike("maintain: {at: all}")))
-	}
+	away, missed := e.fault(isolating("kill"), same), join(e.untilWritten(), wait(behind), e.maintenance(nemesis.All))
 	return join(during(away, missed, disturb(e, end(away))), e.recovery(1), e.rely(), e.inspect())
 }
 

@@ -43,7 +43,11 @@ func (e *episode) changes() (all steps) {
 		after = append(after, one)
 	}
 	if e.can("kill") {
-		after = append(after, lasting(e.strike("kill: %s", pick(e.random, "all", "all", "one")), 100*time.Millisecond))
+		restart := lasting(e.strike("kill: %s", pick(e.random, "all", "all", "one")), 100*time.Millisecond)
+		if e.can("maintain") && e.chance(50) { // the members must then come from a snapshot
+			restart = join(e.maintenance(nemesis.All), restart)
+		}
+		after = append(after, restart)
 	}
 	if e.can("partition") && c.members > FewestNodes {
 		sides := "halves"
@@ -144,7 +148,8 @@ func (c *changer) among(change step) steps {
 	}
 	switch {
 	case inside && c.chance(60): // the node may learn of the change only from a snapshot
-		return during(c.fault(isolating(kind), c.follower()), during(change), c.manyMissed())
+		return during(c.fault(isolating(kind), c.follower()), during(change), c.manyMissed(),
+			c.maintenance(nemesis.All))
 	case inside:
 		return during(c.fault(isolating(kind), victim), c.wait(unnoticed, failover), during(change))
 	}

@@ -45,15 +45,25 @@ func (e *episode) comeback() steps {
 	return during(away, inner)
 }
 
-// fallingBehind writes a wait during which the log grows fast, once the other nodes write.
+// fallingBehind writes a wait during which the log grows fast, once the other nodes write. That is
+// seldom enough for a snapshot, so they then do their maintenance.
 func (e *episode) fallingBehind() steps {
 	if e.elects && e.canRaiseLoad() { // the node may have led
-		return join(e.untilWritten(), e.manyMissed())
+		return join(e.untilWritten(), e.manyMissed(), e.maintenance(nemesis.Leader))
 	}
-	return e.manyMissed()
+	return join(e.manyMissed(), e.maintenance(nemesis.All))
 }
 
-// manyMissed is fallingBehind for a cluster that may be unable to write.
+// maintenance orders all tasks, if the system offers any. One of them may compact the log, after
+// which only a snapshot helps a node that is behind.
+func (e *episode) maintenance(at nemesis.Selector) steps {
+	if !e.can("maintain") {
+		return nil
+	}
+	return during(e.strike("maintain: {at: %s}", at))
+}
+
+// manyMissed is that wait alone. It suits a cluster that may be unable to write.
 func (e *episode) manyMissed() steps {
 	absence := wait(max(2500*time.Millisecond, e.beats(failover)))
 	if !e.canRaiseLoad() {

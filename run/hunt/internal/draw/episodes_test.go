@@ -59,7 +59,7 @@ func TestRecipes_All(t *testing.T) {
 		s := bundled
 		if slices.Contains(r.Needs, "maintenance") {
 			s = etcd
-		} else if r.Name == "halfway" || r.Name == "strangers" {
+		} else if r.Name == "halfway" || r.Name == "strangers" || r.Name == "lone-additions" {
 			s = surveyed(t, store, "cluster.nodes=3", "timeouts.failover=1s")
 		}
 		if !strings.Contains(r.About, ". ") || !strings.HasSuffix(r.About, ".") {

@@ -25,7 +25,7 @@ func (e *episode) failingCalls() steps {
 	var calls []Moment
 	for _, m := range e.moments(true) {
 		if m.After && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == fsyncs { // each call has such a moment
-			m.After, m.Causes = false, []census.Cause{pick(e.random, surest(m.Causes)...)}
+			m.After, m.Causes = false, census.Causes{pick(e.random, m.Causes[:min(2, len(m.Causes))]...)}
 			calls = append(calls, m)
 		}
 	}
@@ -38,13 +38,4 @@ func (e *episode) failingCalls() steps {
 		return during(e.strike("disk-error: {at: %s, held: true}", node), leave, wait(e.beat), loss)
 	}
 	return e.atEachCall(calls, fail)
-}
-
-// surest returns the restarts and the maintenance among some causes, or all if there are none. A
-// call may have followed any other fault by chance.
-func surest(causes []census.Cause) []census.Cause {
-	if sure := filter(causes, func(c census.Cause) bool { return c.Recovery || c.IsMaintenance() }); len(sure) > 0 {
-		return sure
-	}
-	return causes
 }

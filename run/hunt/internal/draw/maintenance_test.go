@@ -24,7 +24,7 @@ func TestMaintenance_Valid(t *testing.T) {
 	for n, defects := range []string{"", "steps-down", "declines"} {
 		s := offering(t, defects)
 		for _, recipe := range []string{"failing-transfer", "maintenance-in-absence", "maintenance-on-return",
-			"maintenance-apart", "crash-in-maintenance", "newcomer"} {
+			"maintenance-apart", "crash-in-maintenance", "newcomer", "lone-additions"} {
 			one := byRecipe(t, s, recipe, Lessons{}, n+1)
 			if r, _ := runInMemory(t, one); r.Verdict != checker.Valid {
 				t.Errorf("%s with [%s] is %v: %q\n%v", recipe, defects, r.Verdict, r.Why, one.Nemesis)

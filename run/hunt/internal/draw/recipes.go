@@ -114,6 +114,10 @@ func inGo() []*Recipe {
 		{Name: "steady-leader", Scope: Theme, Weight: 2, Needs: elections, write: (*episode).steadyLeader,
 			About: "A follower falls far behind, and dies again and again while the same leader brings it back. " +
 				"It shows a leader that waits forever for the answer to a lost request or snapshot."},
+		{Name: "compactions", Scope: Theme, Weight: 2, Needs: []string{"maintenance", "elections"},
+			write: (*episode).compactions,
+			About: "A follower misses a compaction: by a single write, before an election, or during its own. " +
+				"It shows off-by-one errors at the start of the log, and snapshots that meet other work."},
 		{Name: "large-values", Scope: Theme, Weight: 1, write: (*episode).largeValues, factor: unlessCapacityIsLow,
 			About: "A node misses megabytes. While it catches up, the leader dies, and later the node itself. " +
 				"It shows limits of frames and batches, and snapshots whose transfer cannot go on."},
@@ -123,6 +127,9 @@ func inGo() []*Recipe {
 		{Name: "strangers", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).strangers,
 			About: "A node misses changes of the members, and is needed as soon as it is back. " +
 				"It shows nodes that refuse a vote or a leader because their list of members is old."},
+		{Name: "lone-additions", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).loneAdditions,
+			About: "The leader is cut off from its followers, and asked to add two nodes that only it can reach. " +
+				"It shows changes that overlap, new members that count too early, and additions that cannot be undone."},
 		{Name: "long-outage", Scope: Theme, Weight: 1, write: (*episode).longOutage, factor: rarerIfOutageIsLong,
 			About: "One fault outlasts the slowest time-out, or 30 s, and clients wait even longer. " +
 				"It shows requests that a node sends again, sessions that expire, and peers that give up."},

@@ -1,12 +1,14 @@
-# Only the leader hears of a removal, and the others go on without it. It shows a node that keeps a
-# change of the members although its entry in the log was replaced.
+# Only the leader hears of two removals, and the others go on without it. It shows changes of the
+# members that overlap, and a node that keeps a change although its entry in the log was replaced.
 needs: [elections]
 set: {}
 steps:
   - partition: [leader, rest]
     at-once: true
     meanwhile:
-      - cut: all->all # else the next leader would get the request too
+      - cut: all->all # else the next leader would get the requests too
         at-once: true
-        meanwhile: [{remove: one-follower}]
+        meanwhile:
+          - remove: one-follower
+            meanwhile: [{wait: $beats(0.1)}, {remove: one-follower}]
       - {until: written, within: $patience}

@@ -1,0 +1,89 @@
+package census
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Cause is the last thing that the schedule had done when a line or a call came. That is often
+// chance, so a cause counts how often the kind has followed it.
+type Cause struct {
+	Fault string `json:"fault,omitempty"` // "kill: leader"; "": there had been none
+	// Lasted is how long the fault had lasted when it ended; 0: it had begun, and not ended.
+	Lasted time.Duration `json:"lasted_ns,omitempty"`
+	// Within is the time from this beginning or end to the next one of any fault.
+	Within time.Duration `json:"within_ns"`
+	// Recovery means that it came from a node which the fault had killed, after its restart.
+	Recovery bool `json:"recovery,omitempty"`
+	// Maintained means that nodes had done maintenance while the fault lasted.
+	Maintained bool `json:"maintained,omitempty"`
+
+	Came int `json:"came,omitempty"` // how often the kind has followed
+	Of   int `json:"of,omitempty"`   // how often it could have, as far as Weigh has counted
+}
+
+// IsMaintenance reports whether the cause is a task of maintenance.
+func (c Cause) IsMaintenance() bool { return strings.HasPrefix(c.Fault, "maintain:") }
+
+// like reports whether two causes differ at most in their strength, or in nodes of the same role.
+func (c Cause) like(other Cause) bool {
+	return (c.Lasted == 0) == (other.Lasted == 0) && c.Recovery == other.Recovery &&
+		c.Maintained == other.Maintained && (c.Fault == other.Fault || !c.IsMaintenance() && c.aim() == other.aim())
+}
+
+// aim returns the kind of the fault, and the role of its nodes.
+func (c Cause) aim() [2]string {
+	kind, nodes, _ := strings.Cut(c.Fault, ":")
+	for _, role := range []string{"leader", "followers", "all"} {
+		if strings.Contains(nodes, role) {
+			return [2]string{kind, role}
+		}
+	}
+	return [2]string{kind}
+}
+
+// odds estimates how likely the kind is to follow. A single success counts as a third.
+func (c Cause) odds() float64 { return float64(c.Came) / float64(c.Of+2) }
+
+// Causes has each cause once.
+type Causes []Cause
+
+// Add adds causes, or their counts to the like ones.
+func (all *Causes) Add(causes ...Cause) {
+	for _, c := range causes {
+		if i := slices.IndexFunc(*all, c.like); i >= 0 {
+			(*all)[i].Came += c.Came
+		} else {
+			*all = append(*all, c)
+		}
+	}
+}
+
+// mostCauses limits the causes that Weigh keeps.
+const mostCauses = 6
+
+// Weigh counts the Occasions of a run, and keeps the likeliest causes, the best first. It also
+// keeps maintenance and one recovery.
+func (all *Causes) Weigh(occasions Causes) {
+	for _, o := range occasions {
+		if i := slices.IndexFunc(*all, o.like); i >= 0 {
+			(*all)[i].Of += o.Came
+		}
+	}
+	slices.SortStableFunc(*all, func(a, b Cause) int { return cmp.Compare(b.odds(), a.odds()) })
+	recovery := slices.IndexFunc(*all, func(c Cause) bool { return c.Recovery })
+	var kept Causes
+	for i, c := range *all {
+		if i < mostCauses || i == recovery || c.IsMaintenance() {
+			kept = append(kept, c)
+		}
+	}
+	*all = kept
+}
+
+// Likely returns a copy without the causes that are much less likely than the first.
+func (all Causes) Likely() Causes {
+	return slices.DeleteFunc(slices.Clone(all), func(c Cause) bool { return 3*c.odds() < all[0].odds() })
+}
