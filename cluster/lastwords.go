@@ -70,6 +70,9 @@ var denied = lazy.Regexp(`(?mi)^.*(address (already )?in use|EADDRINUSE|no space
 
 const afterDenial = 8 << 10
 
+// longestReport is how many bytes of details a server may print when it aborts.
+const longestReport = 64 << 10
+
 // causedBy matches a cause in a stack trace of Java. The last one is the first that was thrown. It
 // counts if the log ends within afterCause bytes.
 var causedBy = lazy.Regexp(`(?m)^Caused by: (.*)$`)
@@ -109,11 +112,15 @@ func bestLine(text []byte) string {
 	if lines := rustPanic().Find(text[max(0, len(text)-afterDenial):]); lines != nil {
 		return strings.ReplaceAll(string(lines), "\n", " ")
 	}
-	if line := logline.Abort(string(text[max(0, len(text)-afterDenial):])); line != "" { // a stack trace may follow
+	end := text[max(0, len(text)-longestReport):]
+	if line := logline.Abort(string(end)); line != "" {
 		return line
 	}
 	if line := logline.CaughtSegfault(string(text)); line != "" {
 		return line
+	}
+	if before := logline.WithoutAbortReport(end); len(before) < len(end) {
+		return logline.Last(string(before))
 	}
 	if all := causedBy().FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
 		return string(all[len(all)-1][1])

@@ -7,6 +7,7 @@ import (
 
 func TestLastWords(t *testing.T) {
 	const before = "panic: of the life before\n"
+	details := strings.Repeat("a line of a crash report\n", 1000)
 	for log, want := range map[string]string{
 		"":                              "",
 		"started\nthe disk is full\n\n": "the disk is full",
@@ -21,6 +22,11 @@ func TestLastWords(t *testing.T) {
 		"db: log.c:7: put: Assertion `n' failed.\n#0 abort\n":       "db: log.c:7: put: Assertion `n' failed.",
 		"F0102 03:04:05 log.cc:7] no term\n*** trace: ***\n":        "F0102 03:04:05 log.cc:7] no term",
 		"terminate called after 'x'\n  what():  no term\nAborted\n": "terminate called after 'x' what(): no term",
+
+		"no term\n\n=== BUG REPORT ===\n# db crashed by signal: 6\n" + details: "no term",
+		"InnoDB: Failing assertion: n\n[ERROR] db got signal 6 ;\n" + details:  "InnoDB: Failing assertion: n",
+		"7:M # ==> log.c:7 'n' is not true\n" + details:                        "7:M # ==> log.c:7 'n' is not true",
+		"a child was terminated by signal 6\nbye\n":                            "bye",
 
 		"[ERROR] old\n[Note] up\n[ERROR] bad page\n[ERROR] no engine\n[ERROR] Aborting\n": "[ERROR] bad page",
 		"[ERROR] old\n[ERROR] no space, aborting\n":                                       "[ERROR] no space, aborting",
