@@ -119,13 +119,17 @@ func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
 	if err != nil {
 		return
 	}
+	whole, err := stored.Struck(nil, false)
+	if err != nil {
+		return
+	}
 	until := func(proof *checker.Anomaly) []string {
-		if s, err := stored.Struck(proof, false); err == nil {
-			return fs.traits(s)
+		if s, err := stored.StruckScenario(proof); err == nil {
+			return fs.traits(&shrink.Candidate{Scenario: s, Text: whole.Text}) // the settings are the same
 		}
 		return nil
 	}
-	seen.Has, seen.Before = until(nil), make(map[string][]string)
+	seen.Has, seen.Before = fs.traits(whole), make(map[string][]string)
 	var proved time.Duration
 	for _, name := range seen.Anomalies {
 		proved = max(proved, stored.ProvedAt(proofOf(r, name)))
@@ -134,7 +138,7 @@ func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
 		}
 	}
 	seen.Took = min(seen.Took, proved)
-	if whole, err := stored.Struck(nil, false); err == nil && slices.Contains(seen.Anomalies, checker.Unavailable) {
+	if slices.Contains(seen.Anomalies, checker.Unavailable) {
 		size, _ := whole.Scenario.Workload.Size()
 		if seen.LongOutage = size > 0; seen.LongOutage { // repetitions do not wait for the proof
 			seen.Took = max(briefOutage, seen.Took-whole.Scenario.LivenessLimits().Outage)

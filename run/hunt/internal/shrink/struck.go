@@ -31,25 +31,34 @@ func Load(dir history.RunDir) (r Run, err error) {
 // proved, or when the run ended if proof is nil. They cannot be a cause. With byName, faults of
 // `one` name the node that they struck.
 func (r Run) Struck(proof *checker.Anomaly, byName bool) (*Candidate, error) {
-	text, h := r.text, r.past
-	d, err := newDraft(text)
-	if err != nil {
-		return nil, err
-	}
-	suspect := suspectOf(d.before, h, proof)
-	if len(d.schedule) > 0 {
-		d.keepStruck(h, r.ProvedAt(proof), byName)
-	}
-	s, err := d.scenario()
-	if err != nil { // a step that stays needs one that is gone, such as an operation that it waits for
-		s, err = scenario.Parse("", text)
-	}
+	s, suspect, err := r.struck(proof, byName)
 	if err != nil {
 		return nil, err
 	}
 	c, err := Brief(s)
 	c.Suspect = suspect
 	return c, err
+}
+
+// StruckScenario is Struck without the brief text, which takes dozens of parses.
+func (r Run) StruckScenario(proof *checker.Anomaly) (*scenario.Scenario, error) {
+	s, _, err := r.struck(proof, false)
+	return s, err
+}
+
+func (r Run) struck(proof *checker.Anomaly, byName bool) (s *scenario.Scenario, suspect string, err error) {
+	d, err := newDraft(r.text)
+	if err != nil {
+		return nil, "", err
+	}
+	suspect = suspectOf(d.before, r.past, proof)
+	if len(d.schedule) > 0 {
+		d.keepStruck(r.past, r.ProvedAt(proof), byName)
+	}
+	if s, err = d.scenario(); err != nil { // a step that stays needs one that is gone, such as an operation
+		s, err = scenario.Parse("", r.text)
+	}
+	return s, suspect, err
 }
 
 // suspectOf returns the name of the fault that the report blames first, or "" if the last fault is
