@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"schism/clock"
 	"schism/history"
@@ -45,7 +46,9 @@ func (t *offeredTransfer) Apply(ctx context.Context, e *Env) error {
 	began, hindered := clock.Now(ctx), e.hindrance(ctx, t.node)
 	var failure error
 	for orders := range mostOrders {
-		from, err := t.await(ctx, func(leader string) bool { return e.hindrance(ctx, leader) == "" })
+		from, err := t.await(ctx, func(leader string) bool { // one that joins or leaves has no certain majority
+			return e.hindrance(ctx, leader) == "" || slices.Contains(e.roster().Members().Unsure, leader)
+		})
 		switch {
 		case err != nil && orders == 0:
 			return fmt.Errorf("no leader could take the order: %w", err)

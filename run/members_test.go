@@ -86,6 +86,8 @@ func TestRun_Members(t *testing.T) {
 		"a node joins late, and leads": {"{partition: [n4, rest], meanwhile: [{add: n4}]}, {wait: 1s}, {transfer: n4}, " +
 			"{until: written, within: 8s}, {add: n4}", defect("offers, leader-only"), checker.Valid,
 			"n4 is still a member", "n1 n2 n3 n4"},
+		"a node that joins hands over": {"{partition: [n4, rest], meanwhile: [{add: n4}]}, {wait: 1s}, {transfer: n4}, " +
+			"{wait: 1s}, {transfer: n1}", defect("offers"), checker.Valid, "n1 leads in place of n4", "n1 n2 n3 n4"},
 		"a later step would repair the list": {"{add: n4}, {restart: n2}, {until: recovered, within: 5s}, {remove: n2}",
 			defect("restart-forgets"), checker.Invalid, "Wrong members: n2 lists n1, n2, n3 at the end", "n1 n2 n3 n4"},
 		"a member follows no leader": {"{add: n4}, {partition: [n1, rest], for: 2s}", defect("deposed-astray"),
