@@ -132,7 +132,8 @@ func (c *changer) upgrading(nodes nemesis.Selector, to string) step {
 	return c.strike("upgrade: {at: %s, to: %q, at-once: %v}", nodes, to, nodes == nemesis.All && c.chance(25))
 }
 
-// among writes a change alone, during a failure of one node, or with a failure in its middle.
+// among writes a change alone, during a failure of one node, or with a failure or a transfer in its
+// middle.
 func (c *changer) among(change step) steps {
 	kind, ok := c.deposing()
 	if kind == "pause" && c.can("kill") { // the change may stop or start the frozen node
@@ -141,6 +142,12 @@ func (c *changer) among(change step) steps {
 	victim := c.leaderOr(nemesis.One, 60)
 	if !ok || c.chance(25) {
 		return during(change)
+	}
+	if c.elects && c.can("transfer", "delay") && change.Fault.Kind() != "upgrade" && c.chance(25) {
+		// On slow links the change is not committed yet. The next leader may be the node that it is about.
+		slow := c.strike("delay: {by: %v, links: all->all}", c.lag(unnoticed/2))
+		transfer := c.strike("transfer: %s", pick(c.random, nodesOf(change), nemesis.OneFollower))
+		return during(slow, during(change, c.wait(0, unnoticed/2, unnoticed), during(transfer)))
 	}
 	inside := c.survivesLoss() && c.chance(50)
 	if joins := change.Fault.Kind(); inside && (joins == "add" || joins == "replace") {
