@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"schism/configs/strictyaml"
+	"schism/history"
 )
 
 // inVain is a cluster whose leader takes each order of a transfer, and stays the leader.
@@ -55,6 +57,36 @@ func TestMaintenance_Hindered(t *testing.T) {
 			if !slices.ContainsFunc(proofs, func(proof string) bool { return strings.HasPrefix(proof, c.proof) }) ||
 				time.Since(p.began) > c.took {
 				t.Errorf("%s took %v with the proofs %q, want %q", c.schedule, time.Since(p.began), proofs, c.proof)
+			}
+		})
+	}
+}
+
+// refusing is a cluster whose leader takes no order of a transfer.
+type refusing struct{ *fakeControl }
+
+func (refusing) Transfer(context.Context, string, string) error { return errors.New("no such member") }
+
+// A leader may refuse to hand over to a node that is no member. Another refusal proves nothing.
+func TestTransfer_Refused(t *testing.T) {
+	for node, proof := range map[string]string{"n5": "true: n5 may be no member", "n3": "false: could not be applied"} {
+		synctest.Test(t, func(t *testing.T) {
+			var schedule struct {
+				Nemesis Schedule `yaml:"nemesis"`
+			}
+			text := "nemesis: [{at: 0s, partition: [n3, rest], meanwhile: [{transfer: " + node + "}]}]"
+			if err := strictyaml.Decode("s.yaml", []byte(text), &schedule).Err(); err != nil {
+				t.Fatal(err)
+			}
+			p, rec := newFakeControl(), &recording{}
+			roster := NewRoster(p.world.Nodes(), history.Layout{Spares: []string{"n5"}})
+			n := &Nemesis{Schedule: schedule.Nemesis, Length: time.Minute, Leaders: fixedLeader("n1"), Recorder: rec,
+				Env: &Env{Cluster: p.world, Health: p.world, Control: refusing{p}, Roster: roster}}
+			if err := n.Run(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if !slices.ContainsFunc(rec.proofs(), func(got string) bool { return strings.HasPrefix(got, proof) }) {
+				t.Errorf("the transfer to %s has the proofs %q, want %q", node, rec.proofs(), proof)
 			}
 		})
 	}

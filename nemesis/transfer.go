@@ -94,7 +94,10 @@ func (h *handOver) inVain(ctx context.Context, e *Env) error {
 		case leader == h.node:
 			err = fmt.Errorf("%s still claims to lead", leader)
 		default:
-			err = h.order(ctx, e, leader)
+			if err = h.order(ctx, e, leader); err != nil && e.roster().MayExit(h.node) { // a leader may refuse that
+				h.hindered = fmt.Sprintf("%s may be no member, and the order to %s failed: %v", h.node, leader, err)
+				return nil
+			}
 		}
 		if err == nil {
 			return nil
@@ -108,7 +111,9 @@ func (h *handOver) inVain(ctx context.Context, e *Env) error {
 
 // Bites checks that the node leads, unless it cannot.
 func (h *handOver) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	if h.hindered != "" {
+	if h.hindered != "" && h.from == "" {
+		return true, h.hindered, nil
+	} else if h.hindered != "" {
 		return true, fmt.Sprintf("%s began to hand over, but %s", h.from, h.hindered), nil
 	}
 	return h.newLeader.Bites(ctx, e)

@@ -41,9 +41,9 @@
 //   - With which values below vary the system gets stuck four times as often as with the others.
 //     They keep a quarter of their runs (stucksettings.go).
 //   - Which workloads are invalid at full speed. They wait until each recipe has had a turn.
-//   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that came just
-//     before it. Renames and truncates come first, then the rarest kinds (moments.go). Disk errors
-//     strike the calls that are frequent.
+//   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that it has
+//     followed most often. Renames and truncates come first, then the rarest kinds (moments.go).
+//     Disk errors strike the calls that are frequent.
 //
 // A run may end at its first anomaly. If that is in its last reads, it does not wait for a stuck
 // system. It goes on after a wrong answer that a finding already has, unless that finding is rare

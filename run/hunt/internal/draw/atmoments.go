@@ -129,8 +129,8 @@ func (w *writer) waitFor(m Moment, c census.Cause) time.Duration {
 }
 
 // cause chooses what is to provoke a moment: the causes that the run can have take turns, the
-// likeliest first. The step has no fault if there is none. A line that came without a fault may have been part of the first
-// start, so its first strike has a fault if it can.
+// likeliest first. The step has no fault if there is none. A line that came without a fault may
+// have been part of the first start, so its first strike has a fault if it can.
 func (e *episode) cause(m Moment) (census.Cause, step) {
 	var longest time.Duration
 	for i := range m.Causes {

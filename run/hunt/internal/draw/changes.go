@@ -146,8 +146,11 @@ func (c *changer) among(change step) steps {
 	if c.elects && c.can("transfer", "delay") && change.Fault.Kind() != "upgrade" && c.chance(25) {
 		// On slow links the change is not committed yet. The next leader may be the node that it is about.
 		slow := c.strike("delay: {by: %v, links: all->all}", c.lag(unnoticed/2))
-		transfer := c.strike("transfer: %s", pick(c.random, nodesOf(change), nemesis.OneFollower))
-		return during(slow, during(change, c.wait(0, unnoticed/2, unnoticed), during(transfer)))
+		heir := nodesOf(change)
+		if c.survivesLoss() && c.chance(50) {
+			heir = nemesis.OneFollower
+		}
+		return during(slow, during(change, c.wait(0, unnoticed/2, unnoticed), during(c.strike("transfer: %s", heir))))
 	}
 	inside := c.survivesLoss() && c.chance(50)
 	if joins := change.Fault.Kind(); inside && (joins == "add" || joins == "replace") {
