@@ -130,7 +130,8 @@ func (all moments) only(calls bool) moments {
 }
 
 // due returns copies of the moments that the hunt can provoke, the most urgent first: those whose
-// turn it is, of these the ones that the shard owns, then the risky ones, and then the rare ones.
+// turn it is, of these the ones that the shard owns, then the risky ones, then those with a sure
+// cause, and then the rare ones.
 func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	distance := func(m *moment) int { return shard.Distance(int(crc32.ChecksumIEEE([]byte(m.key())) >> 1)) }
 	sorted := slices.SortedStableFunc(slices.Values(all), func(a, b *moment) int {
@@ -138,7 +139,7 @@ func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 		if order == 0 && shard.Of > 1 {
 			order = distance(a) - distance(b)
 		}
-		return cmp.Or(order, b.risk()-a.risk(), a.Count-b.Count)
+		return cmp.Or(order, b.promise()-a.promise(), a.Count-b.Count)
 	})
 	for _, m := range sorted {
 		own := draw.Moment(*m)
@@ -150,13 +151,17 @@ func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	return due
 }
 
-// risk is 1 for the moments at which crashes most often do harm, and else 0. A rename commits one
-// file before the others, and a truncate drops data that may not be saved elsewhere yet.
-func (m *moment) risk() int {
+// promise is highest for the moments at which crashes most often do harm: a rename commits one file
+// before the others, and a truncate drops data that may not be saved elsewhere yet. Without a sure
+// cause, most waits for a moment are in vain.
+func (m *moment) promise() (points int) {
 	if name, _, _ := strings.Cut(m.Call, " "); m.After && (name == cluster.CallRename || name == cluster.CallTruncate) {
-		return 1
+		points += 2
 	}
-	return 0
+	if m.Causes.Sure() {
+		points++
+	}
+	return points
 }
 
 func (m *moment) key() string { return fmt.Sprint(m.Line, "\n", m.Call, "\n", m.After) }

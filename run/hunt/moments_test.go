@@ -108,6 +108,10 @@ func TestMoments_LikeliestCause(t *testing.T) {
 		learnFrom(t, &all, census.Census{Occasions: census.Causes{chance, sure},
 			Kinds: []*census.Kind{{Line: "loading a snapshot", Count: 1, Causes: census.Causes{came}}}})
 	}
+	for range 2 { // it is rarer, but comes later
+		learnFrom(t, &all, census.Census{Occasions: census.Causes{{Came: 10}},
+			Kinds: []*census.Kind{{Line: "first start", Count: 1, Causes: census.Causes{{Came: 1}}}}})
+	}
 	if got := all.due(draw.Shard{})[0].Causes; len(got) != 1 || got[0].Came != 9 || got[0].Of != 9 {
 		t.Errorf("the causes are %+v", got)
 	}

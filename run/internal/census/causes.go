@@ -87,3 +87,8 @@ func (all *Causes) Weigh(occasions Causes) {
 func (all Causes) Likely() Causes {
 	return slices.DeleteFunc(slices.Clone(all), func(c Cause) bool { return 3*c.odds() < all[0].odds() })
 }
+
+// Sure reports whether the kind has followed one of the causes too often for chance.
+func (all Causes) Sure() bool {
+	return slices.ContainsFunc(all, func(c Cause) bool { return c.Came > 1 && c.odds() >= 0.25 })
+}
