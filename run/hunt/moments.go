@@ -88,7 +88,7 @@ func (all *moments) learn(s *scenario.Scenario, dir history.RunDir) {
 	occasions := draw.Provokers(c.Occasions)
 	for _, m := range *all {
 		if m.Call == "" || s.Nemesis.OnDisk() { // other runs count no calls
-			m.Causes.Weigh(occasions)
+			m.Weigh(occasions)
 		}
 	}
 }
@@ -101,9 +101,8 @@ func (all *moments) add(k *census.Kind, after bool) {
 		}
 		i, *all = len(*all), append(*all, &moment{Kind: census.Kind{Line: k.Line, Call: k.Call}, After: after})
 	}
-	m := (*all)[i]
-	m.Runs, m.Count = m.Runs+1, m.Count+k.Count
-	m.Causes.Add(draw.Provokers(k.Causes)...)
+	(*all)[i].Runs++
+	(*all)[i].Add(k.Count, draw.Provokers(k.Causes)...)
 }
 
 // makeRoom reports whether there is room for another call, or another line. It may forget one that
@@ -143,7 +142,7 @@ func (all moments) due(shard draw.Shard) (due []draw.Moment) {
 	})
 	for _, m := range sorted {
 		own := draw.Moment(*m)
-		own.Causes = m.Causes.Likely()
+		own.Causes = m.LikelyCauses()
 		if len(own.Causes) > 0 {
 			due = append(due, own)
 		}
@@ -158,7 +157,7 @@ func (m *moment) promise() (points int) {
 	if name, _, _ := strings.Cut(m.Call, " "); m.After && (name == cluster.CallRename || name == cluster.CallTruncate) {
 		points += 2
 	}
-	if m.Causes.Sure() {
+	if m.HasSureCause() {
 		points++
 	}
 	return points

@@ -105,12 +105,12 @@ func TestMoments_LikeliestCause(t *testing.T) {
 			came = chance
 		}
 		chance.Fault = fmt.Sprintf("partition: [n%d, rest]", 1+run%3)
-		learnFrom(t, &all, census.Census{Occasions: census.Causes{chance, sure},
-			Kinds: []*census.Kind{{Line: "loading a snapshot", Count: 1, Causes: census.Causes{came}}}})
+		learnFrom(t, &all, census.Census{Occasions: []census.Cause{chance, sure},
+			Kinds: []*census.Kind{{Line: "loading a snapshot", Count: 1, Causes: []census.Cause{came}}}})
 	}
 	for range 2 { // it is rarer, but comes later
-		learnFrom(t, &all, census.Census{Occasions: census.Causes{{Came: 10}},
-			Kinds: []*census.Kind{{Line: "first start", Count: 1, Causes: census.Causes{{Came: 1}}}}})
+		learnFrom(t, &all, census.Census{Occasions: []census.Cause{{Came: 10}},
+			Kinds: []*census.Kind{{Line: "first start", Count: 1, Causes: []census.Cause{{Came: 1}}}}})
 	}
 	if got := all.due(draw.Shard{})[0].Causes; len(got) != 1 || got[0].Came != 9 || got[0].Of != 9 {
 		t.Errorf("the causes are %+v", got)
@@ -128,12 +128,12 @@ func TestMoments_CrashReport(t *testing.T) {
 	var report census.Census
 	for i := range mostMoments {
 		report.Kinds = append(report.Kinds,
-			&census.Kind{Line: fmt.Sprint("register ", i), Causes: census.Causes{{Fault: "disk-error: {at: all}"}}})
+			&census.Kind{Line: fmt.Sprint("register ", i), Causes: []census.Cause{{Fault: "disk-error: {at: all}"}}})
 	}
 	var all moments
 	learnFrom(t, &all, report)
 	learnFrom(t, &all, report)
-	learnFrom(t, &all, census.Census{Kinds: []*census.Kind{{Line: "elected", Causes: census.Causes{{}}}}})
+	learnFrom(t, &all, census.Census{Kinds: []*census.Kind{{Line: "elected", Causes: []census.Cause{{}}}}})
 	if due := all.due(draw.Shard{}); len(due) != 1 || due[0].Line != "elected" {
 		t.Errorf("these are due: %v", due)
 	}

@@ -47,18 +47,21 @@ func (c Cause) aim() [2]string {
 // odds estimates how likely the kind is to follow. A single success counts as a third.
 func (c Cause) odds() float64 { return float64(c.Came) / float64(c.Of+2) }
 
-// Causes has each cause once.
-type Causes []Cause
-
-// Add adds causes, or their counts to the like ones.
-func (all *Causes) Add(causes ...Cause) {
+// with adds causes to a list, or their counts to the like ones.
+func with(all []Cause, causes ...Cause) []Cause {
 	for _, c := range causes {
-		if i := slices.IndexFunc(*all, c.like); i >= 0 {
-			(*all)[i].Came += c.Came
+		if i := slices.IndexFunc(all, c.like); i >= 0 {
+			all[i].Came += c.Came
 		} else {
-			*all = append(*all, c)
+			all = append(all, c)
 		}
 	}
+	return all
+}
+
+// Add counts sightings and their causes.
+func (k *Kind) Add(count int, causes ...Cause) {
+	k.Count, k.Causes = k.Count+count, with(k.Causes, causes...)
 }
 
 // mostCauses limits the causes that Weigh keeps.
@@ -66,29 +69,29 @@ const mostCauses = 6
 
 // Weigh counts the Occasions of a run, and keeps the likeliest causes, the best first. It also
 // keeps maintenance and one recovery.
-func (all *Causes) Weigh(occasions Causes) {
+func (k *Kind) Weigh(occasions []Cause) {
 	for _, o := range occasions {
-		if i := slices.IndexFunc(*all, o.like); i >= 0 {
-			(*all)[i].Of += o.Came
+		if i := slices.IndexFunc(k.Causes, o.like); i >= 0 {
+			k.Causes[i].Of += o.Came
 		}
 	}
-	slices.SortStableFunc(*all, func(a, b Cause) int { return cmp.Compare(b.odds(), a.odds()) })
-	recovery := slices.IndexFunc(*all, func(c Cause) bool { return c.Recovery })
-	var kept Causes
-	for i, c := range *all {
+	slices.SortStableFunc(k.Causes, func(a, b Cause) int { return cmp.Compare(b.odds(), a.odds()) })
+	recovery := slices.IndexFunc(k.Causes, func(c Cause) bool { return c.Recovery })
+	var kept []Cause
+	for i, c := range k.Causes {
 		if i < mostCauses || i == recovery || c.IsMaintenance() {
 			kept = append(kept, c)
 		}
 	}
-	*all = kept
+	k.Causes = kept
 }
 
-// Likely returns a copy without the causes that are much less likely than the first.
-func (all Causes) Likely() Causes {
-	return slices.DeleteFunc(slices.Clone(all), func(c Cause) bool { return 3*c.odds() < all[0].odds() })
+// LikelyCauses returns a copy of the causes without those that are much less likely than the first.
+func (k *Kind) LikelyCauses() []Cause {
+	return slices.DeleteFunc(slices.Clone(k.Causes), func(c Cause) bool { return 3*c.odds() < k.Causes[0].odds() })
 }
 
-// Sure reports whether the kind has followed one of the causes too often for chance.
-func (all Causes) Sure() bool {
-	return slices.ContainsFunc(all, func(c Cause) bool { return c.Came > 1 && c.odds() >= 0.25 })
+// HasSureCause reports whether the kind has followed a cause too often for chance.
+func (k *Kind) HasSureCause() bool {
+	return slices.ContainsFunc(k.Causes, func(c Cause) bool { return c.Came > 1 && c.odds() >= 0.25 })
 }

@@ -14,16 +14,16 @@ import (
 type Census struct {
 	Kinds []*Kind `json:"kinds"`
 	// Occasions has all causes, and how often each came.
-	Occasions Causes           `json:"occasions,omitempty"`
+	Occasions []Cause          `json:"occasions,omitempty"`
 	Awaited   []history.Moment `json:"awaited,omitempty"` // by the schedule
 }
 
 // Kind is a kind of line or call.
 type Kind struct {
-	Line   string `json:"line,omitempty"` // "* leads in term *"
-	Call   string `json:"call,omitempty"` // "fsync wal/*.log"
-	Count  int    `json:"count"`
-	Causes Causes `json:"after"`
+	Line   string  `json:"line,omitempty"` // "* leads in term *"
+	Call   string  `json:"call,omitempty"` // "fsync wal/*.log"
+	Count  int     `json:"count"`
+	Causes []Cause `json:"after"`
 }
 
 func file(dir history.RunDir) string { return filepath.Join(string(dir), "census.json") }

@@ -29,7 +29,7 @@ type Taker struct {
 	turns     chan turn
 	done      chan struct{} // closed when all turns are counted
 	kinds     map[[2]string]*Kind
-	occasions Causes
+	occasions []Cause
 
 	mu      sync.Mutex // guards the rest
 	begun   map[int]turn
@@ -190,7 +190,7 @@ func (t *Taker) follow(c Cause, nodes []string, logs map[string]iter.Seq[string]
 	if len(nodes) == 0 {
 		return
 	}
-	t.occasions.Add(c)
+	t.occasions = with(t.occasions, c)
 	counts := make(map[[2]string]int)
 	for _, node := range nodes {
 		for call, n := range calls[node] {
@@ -206,8 +206,7 @@ func (t *Taker) follow(c Cause, nodes []string, logs map[string]iter.Seq[string]
 			t.kinds[key] = &Kind{Line: key[0], Call: key[1]}
 		}
 		if k := t.kinds[key]; k != nil {
-			k.Count += n
-			k.Causes.Add(c)
+			k.Add(n, c)
 		}
 	}
 }

@@ -25,7 +25,7 @@ func (e *episode) failingCalls() steps {
 	var calls []Moment
 	for _, m := range e.moments(true) {
 		if m.After && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == fsyncs { // each call has such a moment
-			m.After, m.Causes = false, census.Causes{pick(e.random, m.Causes[:min(2, len(m.Causes))]...)}
+			m.After, m.Causes = false, []census.Cause{pick(e.random, m.Causes[:min(2, len(m.Causes))]...)}
 			calls = append(calls, m)
 		}
 	}

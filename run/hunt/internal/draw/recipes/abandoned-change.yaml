@@ -10,5 +10,8 @@ steps:
         at-once: true
         meanwhile:
           - remove: one-follower
+            name: first
             meanwhile: [{wait: $beats(0.1)}, {remove: one-follower}]
       - {until: written, within: $patience}
+  - {until: recovered, within: $patience}
+  - add: nodes of first # else the end of the run would leave a single member
