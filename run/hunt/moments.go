@@ -106,8 +106,8 @@ func (all *moments) add(k *census.Kind, after bool) {
 }
 
 // makeRoom reports whether there is room for another call, or another line. It may forget one that
-// it cannot provoke, such as a line of a crash report. Or else one that a single run has shown: that
-// most likely has a value which the masking has missed.
+// it cannot provoke, such as a line of a crash report. Or else one that a single run has shown:
+// that most likely has a value which the masking has missed.
 func (all *moments) makeRoom(call bool) bool {
 	same := all.only(call)
 	if len(same) < mostMoments {

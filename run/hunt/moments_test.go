@@ -93,8 +93,8 @@ func TestMoments_Schedules(t *testing.T) {
 	}
 }
 
-// The first sighting of a kind follows some fault by chance. The hunt uses the fault that it follows
-// most often, with the maintenance that came during it.
+// The first sighting of a kind follows some fault by chance. The hunt uses the fault that it
+// follows most often, with the maintenance that came during it.
 func TestMoments_LikeliestCause(t *testing.T) {
 	chance := census.Cause{Fault: "partition: [n1, rest]", Came: 1}
 	sure := census.Cause{Fault: "kill: one", Lasted: time.Second, Recovery: true, Maintained: true, Came: 1}

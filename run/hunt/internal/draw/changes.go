@@ -144,7 +144,7 @@ func (c *changer) among(change step) steps {
 		return during(change)
 	}
 	if c.elects && c.can("transfer", "delay") && change.Fault.Kind() != "upgrade" && c.chance(25) {
-		// On slow links the change is not committed yet. The next leader may be the node that it is about.
+		// On slow links the change is not committed yet. Its node may be the next leader.
 		slow := c.strike("delay: {by: %v, links: all->all}", c.lag(unnoticed/2))
 		heir := nodesOf(change)
 		if c.survivesLoss() && c.chance(50) {

@@ -5,8 +5,8 @@ import (
 	"schism/nemesis"
 )
 
-// compactions lets a follower miss a compaction several times, each time with another twist. It must
-// then serve writes and lead, before the next snapshot can repair it.
+// compactions lets a follower miss a compaction several times, each time with another twist. It
+// must then serve writes and lead, before the next snapshot can repair it.
 func (e *episode) compactions() (all steps) {
 	if e.allowAll(); !e.can("kill", "load", "partition") || !e.listsOrRegisters() {
 		return nil
@@ -39,8 +39,8 @@ func (e *episode) missing(writes int) steps {
 	return e.atRate(0, wait(e.beats(unnoticed)), away, wait(e.beat))
 }
 
-// busyReceiver lets the snapshot arrive while the victim does its own maintenance, which a slow disk
-// prolongs. The leader then compacts again.
+// busyReceiver lets the snapshot arrive while the victim does its own maintenance, which a slow
+// disk prolongs. The leader then compacts again.
 func (e *episode) busyReceiver() steps {
 	away, task := e.fault(isolating("partition"), same), e.fault("maintain: {at: $nodes}", same)
 	back := during(task, end(away), wait(e.beat), e.maintenance(nemesis.Leader))
