@@ -100,7 +100,7 @@ func (d *Disk) call(ctx context.Context, name, file, to string, do func() syscal
 	switch h, after, fails := d.calls.arrive(call); {
 	case fails:
 		return syscall.EIO
-	case h != nil && h.killed(ctx) && !after:
+	case h != nil && killed(ctx, h.over, 2*time.Millisecond) && !after:
 		return syscall.EINTR
 	case h != nil && h.replaced.Load():
 		return d.call(ctx, name, file, to, do)
@@ -170,14 +170,14 @@ func matches(pattern, file string) bool {
 	return ok
 }
 
-// killed waits until the hold is over, or until the caller is killed.
+// killed waits until over ends, or until the caller of the call with ctx is killed.
 //
 // A thread cannot end before its call has an answer. The kernel does send an interrupt, but only
 // for the first signal of any kind. So killed looks at the thread itself.
-func (h *hold) killed(ctx context.Context) bool {
+func killed(ctx, over context.Context, poll time.Duration) bool {
 	caller, _ := fuse.FromContext(ctx)
-	for h.over.Err() == nil {
-		wait.For(h.over, 2*time.Millisecond)
+	for over.Err() == nil {
+		wait.For(over, poll)
 		if caller != nil && dying(caller.Pid) {
 			return true
 		}

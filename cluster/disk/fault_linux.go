@@ -40,7 +40,9 @@ func (d *Disk) refuses(needs need) syscall.Errno {
 // the device, so the next fsync does save them.
 func (d *Disk) sync(ctx context.Context, n *node, f fusefs.FileHandle) syscall.Errno {
 	errno := d.call(ctx, cluster.CallFsync, n.Path(nil), "", func() syscall.Errno {
-		time.Sleep(d.fault.Load().Slow)
+		if d.killedWhileSlow(ctx) {
+			return syscall.EINTR
+		}
 		errno := d.refuses(0)
 		if errno == 0 {
 			d.save(n, f)
@@ -56,6 +58,18 @@ func (d *Disk) sync(ctx context.Context, n *node, f fusefs.FileHandle) syscall.E
 		}
 	}
 	return errno
+}
+
+// killedWhileSlow delays an fsync, and reports whether its caller was killed meanwhile. Such an
+// fsync must save nothing: a power loss waits for the end of the process, so it would come too late.
+func (d *Disk) killedWhileSlow(ctx context.Context) bool {
+	slow := d.fault.Load().Slow
+	if slow == 0 || d.changing.Load() {
+		return false
+	}
+	over, cancel := context.WithTimeout(context.Background(), slow)
+	defer cancel()
+	return killed(ctx, over, 20*time.Millisecond)
 }
 
 // Test writes and fsyncs a file beside the data, and removes it.

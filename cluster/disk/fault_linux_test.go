@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+	"time"
 
 	"schism/cluster"
 )
@@ -29,6 +30,25 @@ func TestChange_DuringFault(t *testing.T) {
 				t.Errorf("%+v is over after %s: %+v, %v", fault, change.Do, seen, err)
 			}
 		}
+	}
+}
+
+// A kill does not wait for a slow fsync, and that fsync saves nothing.
+func TestSlow_Kill(t *testing.T) {
+	d := newDisk(t)
+	must(t, os.WriteFile(filepath.Join(d.Data(), "log"), []byte("old"), 0o600), syncPath(filepath.Join(d.Data(), "log")))
+	d.Count()
+	d.Fail(cluster.DiskFault{Slow: 20 * time.Second})
+	writer := exec.Command("sh", "-ec", `cd "$0"; printf new 1<>log; exec sync log`, d.Data())
+	must(t, writer.Start())
+	for began := time.Now(); d.Count()["fsync log"] == 0; time.Sleep(time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			t.Fatal("the script has not called fsync")
+		}
+	}
+	_, _ = writer.Process.Kill(), writer.Wait()
+	if losePower(t, d); textOf(d, "log") != "old" {
+		t.Errorf("after the power loss, the file is %q", textOf(d, "log"))
 	}
 }
 
