@@ -63,6 +63,31 @@ func (n *lossy) SendLoad(
 	return came, nil
 }
 
+// Probe takes as long as the slowest of the links.
+func (n *lossy) Probe(ctx context.Context, links []cluster.Link, wait time.Duration) (map[cluster.Link]bool, error) {
+	slowest := time.Duration(0)
+	n.mu.Lock()
+	for _, l := range links {
+		slowest = max(slowest, n.state[l].Delay)
+	}
+	n.mu.Unlock()
+	time.Sleep(slowest)
+	return n.world.Probe(ctx, links, wait)
+}
+
+// What is on its way when the step begins must meet the cut.
+func TestImpair_CutDoesNotWaitForDelay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		net := &lossy{}
+		playLossy(t, net, `nemesis:
+  - {at: 1s, for: 9s, delay: {by: 2s, links: n1->n2}}
+  - {at: 8s, partition: [n1, rest], at-once: true, meanwhile: [{kill: n3}]}`)
+		if !slices.Equal(net.kills, []string{"n3 at 8s"}) {
+			t.Errorf("the step after the cut killed %v", net.kills)
+		}
+	})
+}
+
 func playLossy(t *testing.T, n *lossy, schedule string) *recording {
 	t.Helper()
 	n.world = newWorld()

@@ -161,9 +161,11 @@ func (c *cutLinks) Describe() history.Fault {
 }
 
 // Before checks that an answer arrives over every link that is about to be cut: a link that was
-// already silent would seem to prove the cut.
+// already silent would seem to prove the cut. A delay has shown that for its links. To wait for
+// another answer there would let all messages arrive that the cut is to catch on their way.
 func (c *cutLinks) Before(ctx context.Context, e *Env) error {
-	silent, began := e.cuts.free(c.links), time.Now()
+	delayed := func(l cluster.Link) bool { return e.lateness([]cluster.Link{l}, nil) > 0 }
+	silent, began := slices.DeleteFunc(e.cuts.free(c.links), delayed), time.Now()
 	defer func() { c.answer = time.Since(began) }()
 	for range probeTries {
 		var err error

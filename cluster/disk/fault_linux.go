@@ -61,7 +61,7 @@ func (d *Disk) sync(ctx context.Context, n *node, f fusefs.FileHandle) syscall.E
 }
 
 // killedWhileSlow delays an fsync, and reports whether its caller was killed meanwhile. Such an
-// fsync must save nothing: a power loss waits for the end of the process, so it would come too late.
+// fsync must save nothing: a power loss waits for the end of the process, and would come too late.
 func (d *Disk) killedWhileSlow(ctx context.Context) bool {
 	slow := d.fault.Load().Slow
 	if slow == 0 || d.changing.Load() {
