@@ -47,6 +47,8 @@ const (
 	NoRecovery = "no-recovery"
 	// WrongMembers depends on the lists of members that the nodes showed at the end.
 	WrongMembers = "wrong-members"
+	// StuckChange depends on the answers that the run got while it asked for a removal.
+	StuckChange = "stuck-change"
 
 	// Anomalies of transactions, named after Adya and Elle. G names are cycles of dependencies.
 	G0                = "G0"

@@ -608,6 +608,19 @@
     leaders are possible. Or the system acknowledged a change of the members, and later undid it.
     Typical causes: a snapshot, a restart, an upgrade or a new leader loses a change of the members.
 
+- name: stuck-change
+  title: Stuck change
+  about: a cluster that serves its clients can no longer change its members
+  heading: The members cannot be changed any more
+  conclusion: No other fault was active.
+  contradicts: nothing
+  more: |-
+    The system refused or ignored the removal of a follower for as long as it may need to recover:
+    usually two minutes. It served writes, no other fault or change was under way, and earlier in
+    the run it had removed that node from as many members. An operator could no longer replace a
+    dead machine. The typical cause is a leader that waits for an earlier change, although that
+    was undone. Only the check recovery looks for it.
+
 - name: stuck-follower
   title: Stuck follower
   about: a node follows the leader but never catches up

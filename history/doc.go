@@ -49,7 +49,8 @@
 //     value "not-recovered", a node runs but does not serve; without a node, that holds for the
 //     whole cluster. That can be a no-recovery, and so can "not-back" in older histories.
 //     "no-service" means that the cause may be outside the system. With "wrong-members", the node
-//     lists other members than the cluster has.
+//     lists other members than the cluster has. With "stuck-change", the system keeps refusing a
+//     removal.
 //   - members has the members from then on: {"nodes":["n1","n2"],"unsure":["n4"],"removed":["n3"]}.
 //     Unsure nodes are being added or removed, and may belong to the cluster or not.
 //   - upgraded has what its node now runs, as in tested, with the name of the upgrade.

@@ -31,6 +31,7 @@ type History struct {
 	NotRecovered []Exit         // the same
 	Incidents    []string       // what happened to the cluster without an order of the schedule, one line for each cause
 	WrongMembers []Exit         // the incidents of that name
+	StuckChanges []Exit         // the same
 	// IncidentKinds has the value of the event for each line of Incidents.
 	IncidentKinds []string
 	// MemberChanges are in order. Ask Members for those at a time.
@@ -214,7 +215,8 @@ func (c *collector) add(e *Event) error {
 func (c *collector) nemesis(e Event) {
 	switch e.F {
 	case Incident:
-		lists := map[string]*[]Exit{NotBack: &c.h.NotBack, NotRecovered: &c.h.NotRecovered, WrongMembers: &c.h.WrongMembers}
+		lists := map[string]*[]Exit{NotBack: &c.h.NotBack, NotRecovered: &c.h.NotRecovered, WrongMembers: &c.h.WrongMembers,
+			StuckChange: &c.h.StuckChanges}
 		kind := strings.Trim(Text(e.Value), `"`)
 		if list := lists[kind]; list != nil {
 			_, words, _ := strings.Cut(e.Error, LastLine)

@@ -17,6 +17,10 @@ const Upgraded = "upgraded"
 // has is wrong, although it has had every chance to catch up.
 const WrongMembers = "wrong-members"
 
+// StuckChange is the value of an Incident: a system that serves its clients keeps refusing a change
+// of its members, although it has made such a change before.
+const StuckChange = "stuck-change"
+
 // Members says which nodes belong to the cluster at one time.
 type Members struct {
 	Nodes []string `json:"nodes"` // that certainly belong to it

@@ -82,13 +82,16 @@ type Env struct {
 	Ready func(ctx context.Context, node string) error
 	// Runs returns what a node runs after an upgrade. Its log begins at an offset. It may be nil.
 	Runs func(ctx context.Context, node, upgrade string, offset int64) history.Tested
-	// Report receives the crash of a node during its shutdown. It may be nil.
+	// Report receives the crash of a node during its shutdown, and a stuck change. It may be nil.
 	Report func(cluster.Incident)
+	// Patience returns how long a change of the members may be stuck; nil: forever. It needs Written
+	// and Report.
+	Patience func() time.Duration
 
 	ledgers
 	rostering sync.Once  // makes the Roster, if there is none
 	standing  sync.Mutex // keeps the events about members in the order of the changes
-	worked    sync.Map   // the offers that have succeeded
+	worked    sync.Map   // the offers and the removals that have succeeded
 }
 
 // start starts a node in the state that the active faults demand. The node still holds its election

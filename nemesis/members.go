@@ -70,7 +70,7 @@ func (c *changeMembers) work(ctx context.Context, e *Env) {
 		for _, adds := range map[string][]bool{kindAdd: {true}, kindRemove: {false}, kindReplace: {false, true}}[c.kind] {
 			began := clock.Now(ctx)
 			m := &mover{Env: e, leaders: c.leaders, node: node, limit: limit + 2*e.Startup}
-			seen, err := m.move(ctx, adds)
+			seen, err := m.demand(ctx, adds)
 			if err == nil {
 				c.seen = append(c.seen, seen)
 				continue

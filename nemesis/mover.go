@@ -60,11 +60,12 @@ type mover struct {
 	node    string
 	limit   time.Duration
 
-	asked    int
-	accepted bool  // the system has accepted a removal, so a later refusal may only mean that it is done
-	unknown  bool  // a request may have had an effect
-	last     error // of the last request
-	refusal  error // the system's latest refusal; nil if a later request succeeded
+	asked      int
+	accepted   bool // the system has accepted a removal, so a later refusal may mean that it is done
+	acceptedAt time.Time
+	unknown    bool  // a request may have had an effect
+	last       error // of the last request
+	refusal    error // the system's latest refusal; nil if a later request succeeded
 }
 
 // move makes the node a member, or ends that. It describes the proof.
@@ -107,7 +108,7 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 	adds, began := m.Roster.seat(m.node).standing == joining, clock.Now(run)
 	ctx, cancel := clock.WithTimeout(run, m.limit)
 	defer cancel()
-	for pause := 10 * time.Millisecond; ctx.Err() == nil; pause = min(2*pause, time.Second) {
+	for pause := 10 * time.Millisecond; ctx.Err() == nil && !m.lacksWitnesses(ctx); pause = min(2*pause, time.Second) {
 		if !adds {
 			m.leave(ctx)
 		} else if err := m.join(ctx); err != nil {
@@ -122,7 +123,8 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 	}
 	what := map[bool]string{true: "addition", false: "removal"}[adds] + " of " + m.node
 	if m.refusal == nil || m.accepted || m.Roster.seat(m.node).accepted {
-		return "", fmt.Errorf("the %s %w after %v: %v", what, errNoProof, m.limit.Round(time.Second), m.why(seen))
+		return "", fmt.Errorf("the %s %w after %v: %v", what, errNoProof, clock.Since(run, began).Round(time.Second),
+			m.why(seen))
 	}
 	if m.unknown && !m.busy.since(began) { // nothing is under way any more, so the lists are right
 		unchanged, _ := m.listed(run, !adds)
@@ -132,6 +134,12 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 		err = m.withdraw(run, adds)
 	}
 	return "", errors.Join(fmt.Errorf("no %s: %w", what, m.refusal), err)
+}
+
+// lacksWitnesses reports whether the lists have had their time to show a removal that the system
+// has acknowledged. A fault around the step may hide them, and waits for the step.
+func (m *mover) lacksWitnesses(ctx context.Context) bool {
+	return inside(ctx) && m.accepted && !m.onlyBegins() && clock.Since(ctx, m.acceptedAt) > m.reaction()
 }
 
 func (m *mover) why(seen string) string {
@@ -204,7 +212,9 @@ func (m *mover) leave(ctx context.Context) {
 		_, listed = list[m.node] // a node that has an old list may agree without a change
 		return m.Members.Remove(ctx, at, m.node)
 	})
-	m.accepted = m.accepted || accepted
+	if accepted && !m.accepted {
+		m.accepted, m.acceptedAt = true, clock.Now(ctx)
+	}
 	m.Roster.update(m.node, func(s *seat) { s.accepted, s.startsBefore = accepted && listed, m.starts.Load() })
 }
 
@@ -254,10 +264,7 @@ func (e *Env) MayRejoin(node string) bool {
 
 // ask sends a request to the leader, or every other time to the next member.
 func (m *mover) ask(ctx context.Context, do func(context.Context, cluster.Node) error) (ok bool) {
-	members := m.Roster.with(member, leaving)
-	now, cancel := context.WithTimeout(ctx, gonePoll)
-	at, _ := m.leaders.Leader(now)
-	cancel()
+	members, at := m.Roster.with(member, leaving), m.leaderNow(ctx)
 	if m.asked%2 == 1 || !slices.Contains(members, at) {
 		at = members[m.asked/2%len(members)]
 	}
@@ -278,6 +285,14 @@ func (m *mover) ask(ctx context.Context, do func(context.Context, cluster.Node) 
 		m.last = err
 	}
 	return err == nil
+}
+
+// leaderNow returns the leader, or "" if there is none.
+func (m *mover) leaderNow(ctx context.Context) string {
+	ctx, cancel := context.WithTimeout(ctx, gonePoll)
+	defer cancel()
+	leader, _ := m.leaders.Leader(ctx)
+	return leader
 }
 
 // listed reports whether most of the other members list the node as a voter, or do not list it.

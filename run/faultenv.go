@@ -3,8 +3,10 @@ package run
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
+	"schism/checker/nodes"
 	"schism/cluster"
 	"schism/history"
 	"schism/nemesis"
@@ -21,6 +23,9 @@ func (r *run) faultEnv() *nemesis.Env {
 	e.Startup, e.Offers, e.Report = r.bounds.startup, r.s.Offers(), r.journal.incident
 	r.health.Serve(e)
 	e.Roster, e.Members, e.Election = r.roster, r.s.Membership(), cmp.Or(r.s.ElectionTimeout(), time.Second)
+	if r.demandsRecovery() {
+		e.Patience = r.health.Patience
+	}
 	e.Runs = func(ctx context.Context, node, upgrade string, offset int64) history.Tested {
 		program := cluster.Spec{Program: r.watch.Program, Upgrades: r.s.Upgrades(r.o.Binary)}.Programs()[upgrade]
 		return evidence.Runs(ctx, r.cluster, node, program, r.dir, offset)
@@ -30,6 +35,8 @@ func (r *run) faultEnv() *nemesis.Env {
 	r.journal.env.Store(e)
 	return e
 }
+
+func (r *run) demandsRecovery() bool { return slices.Contains(r.s.Checks, nodes.Recovery{}.Name()) }
 
 // newMonitor returns the owner of the question whether the system is back.
 func (r *run) newMonitor() *health.Monitor {

@@ -12,7 +12,6 @@ import (
 	"schism/checker"
 	"schism/checker/judge"
 	"schism/checker/liveness"
-	"schism/checker/nodes"
 	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/final"
@@ -115,7 +114,7 @@ func (r *run) end(last *final.Reader) health.End {
 	others := len(expect.Anomalies) > 0 && !slices.Contains(expect.Anomalies, checker.NoRecovery)
 	return health.End{
 		Reads: last.Reads, ReadRest: last.ReadRest,
-		Always: wanted && slices.Contains(r.s.Checks, nodes.Recovery{}.Name()), IfUnknown: wanted && !others,
+		Always: wanted && r.demandsRecovery(), IfUnknown: wanted && !others,
 		MayPause: r.s.Limits.LeaderChanges == nil && r.s.Limits.TermGrowth == nil, // a pause may cause an election
 		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),
 		Kind:     r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Unused: r.kind().New(unused),

@@ -36,6 +36,8 @@ func TestRun_Members(t *testing.T) {
 	const noMajority = "{kill: [n1, n2], meanwhile: [%s]}"
 	during := func(step string) string { return strings.Replace(noMajority, "%s", step, 1) }
 	defect := func(name string) []string { return []string{"cluster.options.defects=[" + name + "]"} }
+	const ledAgain = "{partition: [n1, rest], for: 2s}, {wait: 1s}, {transfer: n1}"
+	refuses := defect("offers, deposed-refuses")
 	for name, c := range map[string]struct {
 		steps   string
 		set     []string
@@ -53,6 +55,8 @@ func TestRun_Members(t *testing.T) {
 		"a kill in the middle": {"{add: n4, meanwhile: [{kill: leader, for: 1s}]}", nil, checker.Valid, "", "n1 n2 n3 n4"},
 		"no wipe without a proof": {during("{replace: n3}"), nil, checker.Valid, "the removal of n3 has no outcome",
 			"n1 n2"},
+		"a fault hides the proof": {"{kill: n2, meanwhile: [{remove: n3}]}", nil, checker.Valid,
+			"the removal of n3 has no outcome after 2s", "n1 n2"},
 		"an addition ends later": {during("{add: n4}"), nil, checker.Valid, "the addition of n4 has no outcome",
 			"n1 n2 n3 n4"},
 		"no blame while either set may hold": {
@@ -92,6 +96,20 @@ func TestRun_Members(t *testing.T) {
 			defect("restart-forgets"), checker.Invalid, "Wrong members: n2 lists n1, n2, n3 at the end", "n1 n2 n3 n4"},
 		"a member follows no leader": {"{add: n4}, {partition: [n1, rest], for: 2s}", defect("deposed-astray"),
 			checker.Invalid, "No recovery: n1", "n1 n2 n3 n4"},
+
+		"a removal is stuck": {"{replace: n2}, " + ledAgain + ", {remove: n2}", refuses, checker.Invalid,
+			"Stuck change: 2m21s after the first request, no removal of n2: the system refuses: another change", "n1 n2 n3"},
+		"only another removal has worked": {"{replace: n3}, " + ledAgain + ", {remove: n2}", refuses, checker.Valid,
+			"no removal of n2", "n1 n2 n3"},
+		"none has worked with so many members": {"{replace: n2}, " + ledAgain + ", {add: n4}, {remove: n2}", refuses,
+			checker.Valid, "no removal of n2", "n1 n2 n3 n4"},
+		"a leader may stay": {"{transfer: n2}, {replace: n1}, {transfer: n1}, " + ledAgain + ", {remove: n1}",
+			refuses, checker.Valid,
+			"no removal of n1", "n1 n2 n3"},
+		"a fault explains the refusal": {"{replace: n2}, " + ledAgain + ", {kill: n3, meanwhile: [{remove: n2}]}", refuses,
+			checker.Valid, "no removal of n2", "n1 n2 n3"},
+		"only the check recovery demands it": {"{replace: n2}, " + ledAgain + ", {remove: n2}",
+			append(refuses, "checks=[linearizable]"), checker.Valid, "no removal of n2", "n1 n2 n3"},
 
 		"upgrade and back": {"{upgrade: {to: next}}, {upgrade: {to: original, at-once: true}}", nil, checker.Valid,
 			"n1 restarted; n2 restarted; n3 restarted", "n1 n2 n3"},

@@ -137,13 +137,18 @@ func hadFault(h *history.History, effects ...history.Effect) bool {
 
 // excuseAtEnd returns what may still act on a system at the end of a run, or "".
 func excuseAtEnd(h *history.History, x history.Exit) string {
-	if len(h.UnexpectedExits())+len(h.Refusals) > 0 {
-		return "it may wait for a node that has exited"
-	}
 	for i := range h.Faults {
 		if f := &h.Faults[i]; f.ActiveAt(x.At) {
 			return checker.FaultText(f) + " may still be active"
 		}
+	}
+	return excuseAfterFaults(h, x)
+}
+
+// excuseAfterFaults returns what may still act on a system although no fault is active, or "".
+func excuseAfterFaults(h *history.History, x history.Exit) string {
+	if len(h.UnexpectedExits())+len(h.Refusals) > 0 {
+		return "it may wait for a node that has exited"
 	}
 	return firstCause(h, x, lingers(h, x, ""))
 }

@@ -65,20 +65,29 @@ func lastWords(crashed []history.Exit) (all []string) {
 // Incidents returns what happened to the cluster without an order of the schedule and without a
 // proof that the system is to blame.
 func (c Exits) Incidents(h *history.History) []string {
-	_, excused := c.sort(h)
-	_, stalled := notRecovered(h)
-	_, listed := wrongLists(h)
-	return slices.Concat(h.Incidents, excused.Strings(), stalled.Strings(), listed.Strings())
+	lines, _ := c.incidents(h)
+	return lines
 }
 
 // IncidentKinds returns the kind of each line of Incidents.
 func (c Exits) IncidentKinds(h *history.History) []string {
-	_, excused := c.sort(h)
-	_, stalled := notRecovered(h)
-	_, listed := wrongLists(h)
-	each := func(kind string, of history.Causes) []string { return slices.Repeat([]string{kind}, len(of.Strings())) }
-	return slices.Concat(h.IncidentKinds, each(history.Exited, excused), each(history.NoService, stalled),
-		each(history.WrongMembers, listed))
+	_, kinds := c.incidents(h)
+	return kinds
+}
+
+func (c Exits) incidents(h *history.History) (lines, kinds []string) {
+	lines, kinds = slices.Clone(h.Incidents), slices.Clone(h.IncidentKinds)
+	add := func(kind string, sort func(*history.History) ([]history.Exit, history.Causes)) {
+		_, excused := sort(h)
+		for _, line := range excused.Strings() {
+			lines, kinds = append(lines, line), append(kinds, kind)
+		}
+	}
+	add(history.Exited, c.sort)
+	add(history.NoService, notRecovered)
+	add(history.WrongMembers, wrongLists)
+	add(history.StuckChange, stuckChanges)
+	return lines, kinds
 }
 
 // sort separates the nodes that crashed from those that have an excuse.

@@ -68,6 +68,9 @@ func (members) Remove(ctx context.Context, at cluster.Node, name string) error {
 		}
 	})
 	return change(ctx, at, func(c *Cluster) error {
+		if c.has(deposedRefuses) && c.nodes[c.leader].deposed {
+			return fmt.Errorf("%w: another change is under way", nemesis.ErrDeclined)
+		}
 		c.members = slices.DeleteFunc(slices.Clone(c.members), func(n string) bool { return n == name })
 		return nil
 	})

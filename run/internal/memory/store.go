@@ -40,6 +40,7 @@ const (
 	declines       = "declines"        // no defect: it refuses all changes of its members
 	beginsChanges  = "begins-changes"  // no defect: it says that it only begins them, and drops the first
 	listsEarly     = "lists-early"     // no defect: a leader lists one removal before it is committed
+	deposedRefuses = "deposed-refuses" // a leader that was once deposed refuses all removals
 	ignoresChanges = "ignores-changes" // it accepts them, and does nothing
 	revertsChanges = "reverts-changes" // a new leader goes back to the first members
 	restartForgets = "restart-forgets" // a restarted node lists the first members for good
@@ -55,7 +56,7 @@ var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, depose
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts,
-	idleReads, listsEarly}
+	idleReads, listsEarly, deposedRefuses}
 
 const (
 	// Latency is how long a node takes to answer.

@@ -261,7 +261,7 @@ func (fs Findings) Suspects(f Finding, i int) []int {
 func (f Finding) mayLeadTo(anomaly string) bool {
 	stops := func(name string) bool {
 		return slices.Contains([]string{checker.CrashedNode, checker.NoRecovery, checker.Unavailable,
-			checker.StuckFollower}, name)
+			checker.StuckFollower, checker.StuckChange}, name)
 	}
 	return slices.ContainsFunc(f.Shows, func(own string) bool {
 		if len(f.Needs) == 0 {
