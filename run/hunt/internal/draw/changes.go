@@ -26,7 +26,13 @@ func (e *episode) changes() (all steps) {
 		return e.lacks("the system cannot change its members or versions")
 	}
 	c := e.newChanger()
-	for range 2 + e.random.IntN(3) {
+	count := 2 + e.random.IntN(3)
+	if e.chance(30) {
+		if all = c.overlap(); all != nil {
+			count = 0 // either change may have been refused, so the next one might not fit
+		}
+	}
+	for range count {
 		if change := c.next(); change.Fault != nil {
 			all = join(all, c.among(change), e.recovery(1))
 		}

@@ -1,0 +1,17 @@
+# The cluster shrinks to one member, which crashes, and then grows again. It shows the short cuts of
+# a node that is its own majority: answers before the fsync, and commits or elections that wait for
+# a message which never comes.
+needs: [elections]
+set: {workload: {name: register, mix: {read: 1, write: 3}, write-once: 50%}}
+steps:
+  - {remove: one-follower, name: first}
+  - {until: recovered, within: $patience}
+  - {remove: $(leader|one-follower), name: second}
+  - {until: written, within: $patience}
+  - slow-disk: {at: all, by: $lag(0.33)}
+    meanwhile: [{wait: $beats(1)}, {power-loss: all, for: 10ms}]
+  - {until: written, within: $patience}
+  - add: nodes of first
+    meanwhile: [{wait: $beats($(0.1|0.33|1))}, {$crash: one, for: 10ms}]
+  - {until: recovered, within: $patience}
+  - add: nodes of second
