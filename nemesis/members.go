@@ -59,12 +59,15 @@ func (c *changeMembers) Describe() history.Fault {
 // to start.
 const changeBound = 20 * time.Second
 
+// insideBound takes its place inside another fault, which may forbid the change and waits for it.
+func (e *Env) insideBound() time.Duration { return max(2*time.Second, 6*e.Election) }
+
 // work changes one node after the other. It stops at a change that does not happen.
 func (c *changeMembers) work(ctx context.Context, e *Env) {
 	defer e.changing.hold(c.nodes)()
 	limit := changeBound
-	if inside(ctx) { // the fault around it may forbid the change, and waits for it
-		limit = max(2*time.Second, 6*e.Election)
+	if inside(ctx) {
+		limit = e.insideBound()
 	}
 	for _, node := range c.nodes {
 		for _, adds := range map[string][]bool{kindAdd: {true}, kindRemove: {false}, kindReplace: {false, true}}[c.kind] {

@@ -108,7 +108,7 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 	adds, began := m.Roster.seat(m.node).standing == joining, clock.Now(run)
 	ctx, cancel := clock.WithTimeout(run, m.limit)
 	defer cancel()
-	for pause := 10 * time.Millisecond; ctx.Err() == nil && !m.lacksWitnesses(ctx); pause = min(2*pause, time.Second) {
+	for pause := 10 * time.Millisecond; ctx.Err() == nil && !m.inVain(ctx, began); pause = min(2*pause, time.Second) {
 		if !adds {
 			m.leave(ctx)
 		} else if err := m.join(ctx); err != nil {
@@ -136,10 +136,17 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 	return "", errors.Join(fmt.Errorf("no %s: %w", what, m.refusal), err)
 }
 
-// lacksWitnesses reports whether the lists have had their time to show a removal that the system
-// has acknowledged. A fault around the step may hide them, and waits for the step.
-func (m *mover) lacksWitnesses(ctx context.Context) bool {
-	return inside(ctx) && m.accepted && !m.onlyBegins() && clock.Since(ctx, m.acceptedAt) > m.reaction()
+// inVain reports whether the fault around the step keeps its proof from coming. That fault waits
+// for the step. It may hide the lists that show a removal, or leave no node with a majority.
+func (m *mover) inVain(ctx context.Context, began time.Time) bool {
+	switch {
+	case !inside(ctx):
+		return false
+	case m.accepted && !m.onlyBegins():
+		return clock.Since(ctx, m.acceptedAt) > m.reaction()
+	}
+	works := func(node string) bool { return m.hindrance(ctx, node) == "" }
+	return clock.Since(ctx, began) > m.insideBound() && !slices.ContainsFunc(m.Roster.with(member), works)
 }
 
 func (m *mover) why(seen string) string {

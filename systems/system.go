@@ -140,6 +140,10 @@ type Drifting interface {
 	ToleratedDrift() float64
 }
 
+// Replicating is a System whose data has a fixed number of replicas. It may accept the removal of
+// all members but one, and then owes nothing.
+type Replicating interface{ FixedReplicas() }
+
 // ControlPort is the name of the port of a Controllable system.
 const ControlPort = "control"
 

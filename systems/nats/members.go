@@ -19,6 +19,9 @@ const operator = "schism"
 // Membership changes the meta group. NATS then moves the replicas of streams by itself.
 func (s *System) Membership() nemesis.Membership { return members{s} }
 
+// FixedReplicas marks that the stream keeps its number of replicas when servers leave.
+func (*System) FixedReplicas() {}
+
 type members struct{ *System }
 
 // serverName is another one each time that a node is added: NATS shuns a removed name for minutes.

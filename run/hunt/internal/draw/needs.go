@@ -1,6 +1,9 @@
 package draw
 
-import "schism/workload"
+import (
+	"schism/systems"
+	"schism/workload"
+)
 
 // A need is something that a recipe asks of the system or the run, apart from kinds of faults.
 type need struct {
@@ -27,6 +30,10 @@ var needs = map[string]need{
 		func(w *writer) bool { return w.Leads }},
 	"maintenance": {"a system that offers maintenance",
 		func(w *writer) bool { return w.can("maintain") }},
+	"one-member": {"a system that works with a single member", func(w *writer) bool {
+		_, fixed := w.base.Cluster.Options.(systems.Replicating)
+		return !fixed
+	}},
 	"retries": {"clients that send a request again within a few seconds", func(w *writer) bool {
 		retry := w.base.Workload.Retry
 		return retry != "" && retry != workload.RetryNone && w.attempt() <= enoughTime

@@ -1,7 +1,7 @@
 # The cluster shrinks to one member, which crashes, and then grows again. It shows the short cuts of
 # a node that is its own majority: answers before the fsync, and commits or elections that wait for
 # a message which never comes.
-needs: [elections]
+needs: [elections, one-member]
 set: {workload: {name: register, mix: {read: 1, write: 3}, write-once: 50%}}
 steps:
   - {remove: one-follower, name: first}
