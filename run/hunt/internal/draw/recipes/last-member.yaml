@@ -8,9 +8,10 @@ steps:
   - {until: recovered, within: $patience}
   - {remove: $(leader|one-follower), name: second}
   - {until: written, within: $patience}
-  - slow-disk: {at: all, by: $lag(0.33)}
-    meanwhile: [{wait: $beats(1)}, {power-loss: all, for: 10ms}]
+  - slow-disk: {at: all, by: $lag(0.5)}
+    meanwhile: [{ask: {f: write, key: alone, at: leader}}, {power-loss: all, for: 10ms}]
   - {until: written, within: $patience}
+  - ask: {f: read, key: alone, at: leader}
   - add: nodes of first
     meanwhile: [{wait: $beats($(0.1|0.33|1))}, {$crash: one, for: 10ms}]
   - {until: recovered, within: $patience}
