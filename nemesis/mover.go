@@ -61,11 +61,11 @@ type mover struct {
 	limit   time.Duration
 
 	asked      int
-	accepted   bool // the system has accepted a removal, so a later refusal may mean that it is done
-	acceptedAt time.Time
-	unknown    bool  // a request may have had an effect
-	last       error // of the last request
-	refusal    error // the system's latest refusal; nil if a later request succeeded
+	accepted   bool      // the system has accepted a removal, so a later refusal may mean that it is done
+	acceptedAt time.Time // when it first did
+	unknown    bool      // a request may have had an effect
+	last       error     // of the last request
+	refusal    error     // the system's latest refusal; nil if a later request succeeded
 }
 
 // move makes the node a member, or ends that. It describes the proof.
