@@ -140,9 +140,9 @@ type Drifting interface {
 	ToleratedDrift() float64
 }
 
-// Replicating is a System whose data has a fixed number of replicas. It may accept the removal of
+// FixedReplicas is a System whose data has a fixed number of replicas. It may accept the removal of
 // all members but one, and then owes nothing.
-type Replicating interface{ FixedReplicas() }
+type FixedReplicas interface{ FixedReplicas() }
 
 // ControlPort is the name of the port of a Controllable system.
 const ControlPort = "control"

@@ -31,7 +31,7 @@ var needs = map[string]need{
 	"maintenance": {"a system that offers maintenance",
 		func(w *writer) bool { return w.can("maintain") }},
 	"one-member": {"a system that works with a single member", func(w *writer) bool {
-		_, fixed := w.base.Cluster.Options.(systems.Replicating)
+		_, fixed := w.base.Cluster.Options.(systems.FixedReplicas)
 		return !fixed
 	}},
 	"retries": {"clients that send a request again within a few seconds", func(w *writer) bool {

@@ -7,8 +7,8 @@ import (
 )
 
 // overlap writes two changes at once, on slow links. The leader is cut off when the followers have
-// taken both, but have not heard of their commit. It keeps a bare majority of the new members, and
-// the others are one of the old. It must be the first change: later, the spares are unknown.
+// taken both, but have not heard of their commit. Its side is a bare majority of the new members,
+// and the other side a majority of the old ones. It must come first: later, the spares are unknown.
 func (c *changer) overlap() steps {
 	adds := min(c.spares, c.random.IntN(3))
 	if c.members < FewestNodes+2 {
