@@ -69,7 +69,7 @@ func (c *Cluster) whileStopped(name string, do func(*node) error) error {
 	return c.at(name, func(n *node) error {
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		if !n.current.over() {
+		if !n.stopped() {
 			return errors.New("cannot access its disk while it runs")
 		}
 		return do(n)

@@ -64,12 +64,29 @@ type life struct {
 
 func (l *life) over() bool { return l == nil || wait.Over(l.done) }
 
+// stopped reports whether the node's life is over. The engine knows of an exit before the log is
+// complete, so it waits for that. The caller must hold mu.
+func (n *node) stopped() bool {
+	if n.current.over() {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(n.cluster.life, answerTime+logTime)
+	defer cancel()
+	if seen, err := n.cluster.runtime.engine.ContainerInspect(ctx, n.id()); err == nil && !seen.State.Running {
+		select {
+		case <-n.current.done:
+		case <-ctx.Done():
+		}
+	}
+	return n.current.over()
+}
+
 // start starts the container. It does not give up a start when ctx ends: the engine would still
 // complete the start, but nothing would know of it.
 func (n *node) start(ctx context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if !n.current.over() {
+	if !n.stopped() {
 		return errors.New("cannot start it: it is already running")
 	}
 	if err := ctx.Err(); err != nil {

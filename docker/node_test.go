@@ -89,3 +89,16 @@ func TestExit_AfterLostConnection(t *testing.T) {
 		t.Errorf("got %+v, want an exit with an excuse", i)
 	}
 }
+
+// The engine knows of an exit first. A step that has asked it must find the node stopped too.
+func TestDisk_RightAfterAnExit(t *testing.T) {
+	n, running, _, _ := disconnected(t)
+	access := func() error { return n.cluster.whileStopped("n1", func(*node) error { return nil }) }
+	if access() == nil {
+		t.Error("the disk of a running node is accessible")
+	}
+	running.Store(false)
+	if err := access(); err != nil {
+		t.Error(err)
+	}
+}
