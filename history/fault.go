@@ -2,6 +2,8 @@ package history
 
 import (
 	"encoding/json"
+	"strconv"
+	"strings"
 	"time"
 )
 
@@ -153,4 +155,10 @@ func FaultOf(e Event) (f Fault, ok bool) {
 		return Fault{}, false
 	}
 	return f, true
+}
+
+// Rate returns Load in operations a second, or 0 for another fault.
+func (f Fault) Rate() float64 {
+	rate, _ := strconv.ParseFloat(strings.TrimSuffix(f.Load, "/s"), 64)
+	return rate
 }

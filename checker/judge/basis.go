@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"strconv"
 	"strings"
 	"time"
 
@@ -236,7 +235,7 @@ func ratesOf(h *history.History, p Pace) rates {
 		all[i] = rate{t, usual}
 		for _, f := range loads { // the last one counts
 			if f.Active <= t && t < endOf(h, f) {
-				all[i].perSecond, _ = strconv.ParseFloat(strings.TrimSuffix(f.Resolved().Load, "/s"), 64)
+				all[i].perSecond = f.Resolved().Rate()
 			}
 		}
 	}

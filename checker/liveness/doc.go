@@ -9,9 +9,10 @@
 // load. docs/verdicts.md says how long. With large values, the system gets the time of a recovery.
 //
 // A majority is connected if its nodes reach each other and hear no other node. It is healthy while
-// no fault does more than stop nodes and cut links. Each new fault begins a new count. The system
-// must have served a write before, and clients must have asked each node of the majority. A stall
-// of the machine makes the run unknown if it may have spoiled the elections.
+// no fault does more than stop nodes, cut links, or lower the load to one operation a second or
+// more. Each new fault begins a new count. The system must have served a write before, and clients
+// must have asked each node of the majority. A stall of the machine makes the run unknown if it may
+// have spoiled the elections.
 //
 // A node may refuse to write from a disk error until its restart. If the others are a majority,
 // they must go on without it. With several such nodes, or another node away, the run is unknown.

@@ -85,7 +85,7 @@ func (p *player) step(w []string) {
 			e.Node = w[3]
 		}
 		p.add(at, e)
-	case slices.Contains([]string{"cut", "link", "hold", "kill", "eio", "heal"}, w[1]):
+	case slices.Contains([]string{"cut", "link", "hold", "kill", "eio", "load", "heal"}, w[1]):
 		p.strike(at, w[1], w[2:])
 	case w[1] == "refuses":
 		p.add(at, history.Event{Process: history.Nemesis, Kind: history.Info, F: history.Refused, Node: w[2],
@@ -140,6 +140,8 @@ func (p *player) strike(at time.Duration, what string, nodes []string) {
 	switch what {
 	case "hold":
 		kind, f.Clients = "cut", nodes
+	case "load":
+		kind, f.Load = "load", nodes[0]
 	case "eio":
 		kind, f.Nodes, f.Effects = "disk-error", nodes, history.On(nodes, history.DiskError)
 	case "link":

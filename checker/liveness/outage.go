@@ -136,7 +136,7 @@ func (e epoch) connected(nodes []string) bool {
 	return e.anyMajority()
 }
 
-// hampered reports whether a fault does more at a time than take nodes or links away.
+// hampered reports whether a fault does more at a time than take nodes, links or some load away.
 func (k *timeline) hampered(t time.Duration) bool {
 	for i := range k.h.Faults {
 		f := &k.h.Faults[i]
@@ -145,11 +145,27 @@ func (k *timeline) hampered(t time.Duration) bool {
 		}
 		all := f.Resolved()
 		removes := len(all.Cut)+len(all.Effects.Any(history.Down, history.Paused)) > 0 && len(all.Clients) == 0
-		if f.ActiveAt(t) && !removes || len(all.Effects[history.Damaged]) > 0 {
+		if f.ActiveAt(t) && !removes && !k.eases(all) || len(all.Effects[history.Damaged]) > 0 {
 			return true
 		}
 	}
 	return len(k.h.Members(t).Unsure) > 0
+}
+
+// eases reports whether a fault lowers the load, but leaves enough of it to show an outage.
+func (k *timeline) eases(f history.Fault) bool {
+	const least = 1 // a second
+	rate := f.Rate()
+	return least <= rate && rate <= k.usualRate()
+}
+
+// usualRate returns how many operations a second the clients sent while no fault set the load.
+func (k *timeline) usualRate() float64 {
+	sent, span := len(k.h.Operations), k.h.End
+	for _, t := range checker.LoadChanges(k.h) {
+		sent, span = sent-(k.firstCall(t[1])-k.firstCall(t[0])), span-(t[1]-t[0])
+	}
+	return float64(sent) / max(span, time.Second).Seconds()
 }
 
 // backOff returns how long nodes may wait at a time before they try each other again. Most double

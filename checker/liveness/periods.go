@@ -120,12 +120,14 @@ func (k *timeline) period(what string, s side, w interval) checker.Period {
 // operationsIn returns the operations that may have been pending in w. They are in the order of
 // their calls, and none took longer than the slowest.
 func (k *timeline) operationsIn(w interval) []history.Operation {
-	at := func(t time.Duration) int {
-		i, _ := slices.BinarySearchFunc(k.h.Operations, t,
-			func(o history.Operation, t time.Duration) int { return cmp.Compare(o.CallTime, t) })
-		return i
-	}
-	return k.h.Operations[at(w.from-k.slowest):at(w.to)]
+	return k.h.Operations[k.firstCall(w.from-k.slowest):k.firstCall(w.to)]
+}
+
+// firstCall returns the index of the first operation that was sent at t or later.
+func (k *timeline) firstCall(t time.Duration) int {
+	i, _ := slices.BinarySearchFunc(k.h.Operations, t,
+		func(o history.Operation, t time.Duration) int { return cmp.Compare(o.CallTime, t) })
+	return i
 }
 
 // slowest is the duration of the longest operation. One without an end lasts until the end of the
