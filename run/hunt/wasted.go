@@ -24,6 +24,27 @@ type waste struct {
 // noVerdict counts the runs that ended with an error.
 const noVerdict = "without a verdict"
 
+// These causes of waste may be bugs: on a correct system, no recipe waits in vain.
+const (
+	stoppedServing = "the system stopped serving"
+	waitedInVain   = "a step waited in vain"
+)
+
+// doubtOfWaits names a run in which the system kept a step waiting, although no check could blame
+// it. whyWasted does so if many runs proved nothing.
+func (s *State) doubtOfWaits() string {
+	if wasted, all := s.wastedRuns(); 3*wasted > all {
+		return ""
+	}
+	for _, cause := range []string{stoppedServing, waitedInVain} {
+		if w := s.Wasted[cause]; w.Runs > 0 {
+			return fmt.Sprintf("In %s, %s. That may hide a bug: read runs/%d/schism.log and the logs of its nodes.",
+				checker.ShowCount(w.Runs, "vacuous run"), cause, w.Example)
+		}
+	}
+	return ""
+}
+
 // noteWaste counts a run of the search, if it proved nothing. r is nil after the error failure.
 func (s *State) noteWaste(n int, one *scenario.Scenario, r *checker.Result, failure error) {
 	if r != nil && (r.Verdict == checker.Valid || r.Verdict == checker.Invalid) {
@@ -58,13 +79,13 @@ func explainWaste(s *scenario.Scenario, r *checker.Result, failure error) (cause
 	case starved && misread != "":
 		return "the scenario does not describe the answers", misread, "Try the requests with `schism client check`."
 	case outage != "" && waitsInVain(r):
-		return "the system stopped serving", outage, "If it should have served, set timeouts.failover, which makes a " +
+		return stoppedServing, outage, "If it should have served, set timeouts.failover, which makes a " +
 			"long outage a finding. If it is only slow, raise timeouts.slowest and workload.timeout."
 	case starved:
 		return "a kind of operation did not succeed", why, "Raise workload.timeout, lower workload.rate or --jobs, or " +
 			"remove from the workload what the system does not support."
 	case waitsInVain(r):
-		return "a step waited in vain", why, "Name the time-outs of the system under timeouts, check the leader command, " +
+		return waitedInVain, why, "Name the time-outs of the system under timeouts, check the leader command, " +
 			"or lower --jobs."
 	case culprit != "":
 		return "the fault " + culprit + " did not work", why, "Run `schism doctor`, or add --without " + culprit + "."

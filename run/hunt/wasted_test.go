@@ -62,6 +62,10 @@ func TestHunt_TestedLittle(t *testing.T) {
 				t.Errorf("%q in the doubt: %t\n%s", says, !little, state.Doubt())
 			}
 		}
+		const names = "In 6 vacuous runs, the system stopped serving. That may hide a bug: read runs/8/"
+		if strings.Contains(state.Doubt(), names) == little {
+			t.Errorf("the doubt must name the waits once: %s", state.Doubt())
+		}
 		for n, kept := range map[int]bool{1: true, 2: true, 3: false, wasted: true} {
 			if exists(h.runDir(n)) != kept {
 				t.Errorf("run %d is kept: %t", n, !kept)
