@@ -25,8 +25,9 @@
 //     once, and leaves out those that get errors (client.go).
 //   - The failover time after a kill and after a cut, which is the gap in the writes. If no node
 //     takes over within 20 s of the kill or 60 s of the cut, it tries once more after 15 s without
-//     a fault. If that helps, each later run begins so. If not, none waits for an election
-//     (leadership.go).
+//     a fault. If that helps, each later run begins so. If not, none waits for an election.
+//     If a failover takes over 6 s or never comes, another run lets the clients rest. If that is
+//     three times as quick, later runs demand it under load too (leadership.go).
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
 //     25 to 150 operations a second. The shortest time-out is eight latencies, and at least 500 ms.
 //   - The times until the first write, a start, and a recovery of all nodes. Later runs wait a

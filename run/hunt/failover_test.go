@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"schism/checker"
 	"schism/cluster/process"
 	"schism/history"
 	"schism/nemesis"
@@ -64,6 +65,35 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 				t.Errorf("later runs have the steps\n%s", later)
 			}
 		})
+	}
+}
+
+// A system that elects a leader only while its clients rest has a bug. One that never does has not.
+func TestHunt_LoadPreventsFailover(t *testing.T) {
+	for defects, want := range map[string]string{"load-delays": checker.Unavailable, "no-failover": ""} {
+		in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Text: fmt.Appendf(nil, `
+name: store
+cluster: {runtime: process, system: memory, nodes: 3, options: {defects: [%s]}}
+workload: {name: register, mix: {write: 1}, clients: 3, rate: 20/s}
+`, defects),
+			Without: allBut("kill", "load")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		h, state := &hunt{Space: in, o: options(t, 2)}, &State{For: 3 * time.Minute, Seed: 1}
+		h.play, h.o.Run.Binary, h.o.Run.Start, h.o.StopOnAnomaly = h.playWhole, "unused", memory.Start, true
+		synctest.Test(t, func(t *testing.T) {
+			if err := h.run(t.Context(), state); err != nil {
+				t.Fatal(err)
+			}
+		})
+		got := ""
+		for _, f := range state.Findings {
+			got += strings.Join(f.Anomalies, " ")
+		}
+		if got != want {
+			t.Errorf("%s: found %q in %s, want %q; learned %+v", defects, got, state.Counts(), want, state.Learned.Leader)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"schism/checker"
 	"schism/history"
 	"schism/nemesis"
 	"schism/run/hunt/internal/draw"
@@ -22,7 +23,17 @@ const leastFailover, clearFailover = 120 * time.Millisecond, 500 * time.Millisec
 func (l *leadership) learn(h *history.History, retries bool) string {
 	l.Tries++
 	settled := draw.Leadership(*l).Settle()
-	said := l.learnTimes(h, retries)
+	var said string
+	if len(checker.LoadChanges(h)) == 0 {
+		said = l.learnTimes(h, retries)
+	} else {
+		said = l.learnAtRest(h)
+	}
+	if l.AtRest > 0 && l.Leads && (l.Failover == 0 || l.Failover > 3*l.AtRest) {
+		l.Failover = l.AtRest / 2 // the rest may have been longer than needed
+		said = fmt.Sprintf("a node takes over from the leader within %v, but only while the clients rest; later runs "+
+			"demand a failover under load too", l.AtRest)
+	}
 	if settle := draw.Leadership(*l).Settle(); settle > settled {
 		said += fmt.Sprintf("; a new cluster cannot fail over yet, so its faults begin after %v", settle)
 	}
@@ -67,6 +78,17 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 		return "writes seem to need no leader, so later runs do not wait for elections"
 	}
 	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that", gap, how)
+}
+
+// learnAtRest learns from a kill of the leader after which the clients rested.
+func (l *leadership) learnAtRest(h *history.History) string {
+	for _, f := range h.Struck() {
+		if gap, over := writeGap(h, f); f.F == "kill" && over && !struckFollower(h, f) {
+			l.AtRest = gap.Round(10 * time.Millisecond)
+			return fmt.Sprintf("a node takes over from the leader within %v while the clients rest", l.AtRest)
+		}
+	}
+	return "no node takes over quickly while the clients rest either"
 }
 
 // miss learns from a fault of the leader after which no other node took over.

@@ -16,6 +16,9 @@ const LongestFailover = 20 * time.Second
 // first. Many systems serve writes before their replicas are known, or have their first copy.
 const Settling = 15 * time.Second
 
+// slowFailover is the time from which the hunt asks whether its own load is to blame.
+const slowFailover = 6 * time.Second
+
 // failovers takes the leader away a few times, so that the hunt can time the writes. One run kills
 // it, and another one cuts it off: many systems notice a closed connection much sooner than
 // silence.
@@ -31,6 +34,11 @@ func (e *episode) failovers() (all steps) {
 	})
 	known := e.lessons.Leader
 	if i < 0 && !known.Known && known.Tries < mostTries && e.lessons.Running[Failovers] == 0 {
+		i = 0
+	}
+	slow := known.Leads && (known.Failover == 0 || known.Failover > slowFailover)
+	rests := i < 0 && slow && e.can("kill", "load") && e.opens("resting")
+	if rests {
 		i = 0
 	}
 	again := i < 0 && slices.Contains(kinds, known.Missed) && e.opens("settled")
@@ -50,6 +58,9 @@ func (e *episode) failovers() (all steps) {
 	if !e.writesEverywhere() {
 		return nil
 	}
+	if rests {
+		return e.failoverAtRest()
+	}
 	rounds, within := 3, max(LongestFailover, 4*e.beat)
 	if again {
 		rounds, within = 1, 3*within
@@ -61,6 +72,17 @@ func (e *episode) failovers() (all steps) {
 			until(nemesis.UntilWritten, within), wait(e.beats(unnoticed))), e.recovery(2))
 	}
 	return all
+}
+
+// failoverAtRest kills the leader while the clients rest. Requests that keep a system from electing
+// the next one are a bug, and no reason to expect less of it.
+func (e *episode) failoverAtRest() steps {
+	const writing = 2 * time.Second
+	rest := wait(LongestFailover / 2) // a guess needs writes
+	if e.Leads {
+		rest = until(nemesis.UntilLeaderChanged, LongestFailover)
+	}
+	return join(during(e.strike("kill: leader"), e.atRate(0, rest), wait(writing)), e.recovery(0))
 }
 
 const failoverSetting = "timeouts.failover"

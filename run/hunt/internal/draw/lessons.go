@@ -49,6 +49,8 @@ type Leadership struct {
 	Missed string        `json:"missed,omitempty"`
 	Waited time.Duration `json:"waited,omitempty"`
 	Late   time.Duration `json:"late,omitempty"`
+	// AtRest is a time within which a node takes over while the clients rest; 0: none is known.
+	AtRest time.Duration `json:"at_rest,omitempty"`
 	// Forwards is true if the clients of all nodes get their writes to the leader.
 	Forwards bool `json:"forwards,omitempty"`
 }
