@@ -48,6 +48,9 @@ type DiskTrap struct {
 	Fail int `json:"fail,omitempty"`
 	// Partial lets writes fail only from the next page of their file on. What comes before is written.
 	Partial bool `json:"partial,omitempty"`
+	// Hang holds only this call, and until another trap replaces this one. It may be a call that the
+	// trap before still holds.
+	Hang bool `json:"hang,omitempty"`
 }
 
 // LongestHold limits how long a disk holds a call.

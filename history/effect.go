@@ -15,7 +15,7 @@ const (
 	PowerLost  Effect = "power-lost"  // its disk lost everything that it had not fsynced
 	DiskFailed Effect = "disk-failed" // its disk was full or returned errors, so it may have exited
 	DiskError  Effect = "disk-error"  // a few calls to its disk were to fail; it restarted only if it exited
-	DiskSlow   Effect = "disk-slow"   // each fsync took longer
+	DiskSlow   Effect = "disk-slow"   // calls to its disk took longer
 	Damaged    Effect = "damaged"     // its files were changed, and stay so after the fault
 	ClockWrong Effect = "clock-wrong" // its clock showed a wrong time or had a wrong rate
 	Commanded  Effect = "commanded"   // a command of the scenario ran on it

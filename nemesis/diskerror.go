@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"schism/clock"
@@ -62,30 +61,17 @@ func (f *DiskError) Check(nodes []string, d *strictyaml.Document) {
 
 // Aim chooses the nodes.
 func (f *DiskError) Aim(ctx context.Context, pick *Picker) (Strike, error) {
-	chosen, err := pick.victims(ctx, f.At)
+	s := new(diskErrors)
 	what := cluster.DiskTrap{Call: cmp.Or(f.Call, cluster.CallWrite), Files: f.Files, Skip: max(0, f.Hit-1),
 		Fail: max(1, f.Times), Partial: f.Partial}
-	s := &diskErrors{victims: chosen, what: what, failed: make(map[string]cluster.DiskCall)}
-	if w := pick.moment; f.Held && w.came() && w.moment.call() != "" && slices.Contains(s.nodes, w.node) {
-		s.what.Call, s.what.Files, s.what.Skip, s.holding = w.moment.call(), w.moment.Files, 0, w.takeTrap()
-	}
-	return s, err
+	return s, s.aim(ctx, pick, f.At, what, f.Held)
 }
-
-// callBound is how long a disk error waits at its end for the first call that fails.
-const callBound = 5 * time.Second
 
 // diskErrors is the strike of DiskError.
 type diskErrors struct {
-	victims
-	what    cluster.DiskTrap
-	holding *trap    // of the step before, which holds the first call that is to fail; may be nil
-	held    []string // the nodes that it holds down
-	exited  []string // those that it found stopped at its end
-
-	mu     sync.Mutex
-	traps  []*trap
-	failed map[string]cluster.DiskCall // by node, as far as the disks have reported it
+	trappedCalls
+	held   []string // the nodes that it holds down
+	exited []string // those that it found stopped at its end
 }
 
 func (s *diskErrors) Describe() history.Fault {
@@ -100,76 +86,14 @@ func (s *diskErrors) Describe() history.Fault {
 // Latent marks it as a fault that is only measured at its end, when a node has made the call.
 func (s *diskErrors) Latent() {}
 
-func (s *diskErrors) Before(context.Context, *Env) error { return nil }
-
 // Apply keeps other faults from starting the nodes, because the start could meet the error.
 func (s *diskErrors) Apply(ctx context.Context, e *Env) error {
 	s.held = s.nodes
 	e.down.add(s.held, +1)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.holding != nil {
-		s.traps = append(s.traps, s.holding)
-	}
 	for _, node := range s.nodes {
 		e.erring.LoadOrStore(node, s)
-		if t := s.holding; t != nil && t.node == node {
-			if err := t.disks.TrapDiskCall(ctx, node, s.what); err != nil {
-				return err
-			}
-			continue
-		}
-		t, err := e.setTrap(ctx, node, s.what)
-		if err != nil {
-			return err
-		}
-		s.traps = append(s.traps, t)
 	}
-	return nil
-}
-
-// struck asks the disks, and returns the nodes at which a call has failed. With last, it then ends
-// the traps.
-func (s *diskErrors) struck(ctx context.Context, last bool) (nodes []string, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, t := range s.traps {
-		call, failure := t.caught(ctx)
-		if err = errors.Join(err, failure); call.Failed > 0 {
-			s.failed[t.node] = call
-		}
-		if last {
-			err = errors.Join(err, t.close(ctx))
-		}
-	}
-	if last {
-		s.traps = nil
-	}
-	return slices.DeleteFunc(slices.Clone(s.nodes), func(n string) bool { return s.failed[n].Failed == 0 }), err
-}
-
-// Bites waits until a call has failed at one of the nodes.
-func (s *diskErrors) Bites(ctx context.Context, _ *Env) (bool, string, error) {
-	for began := clock.Now(ctx); clock.Since(ctx, began) < callBound && ctx.Err() == nil; clock.Sleep(ctx, gonePoll) {
-		if nodes, err := s.struck(ctx, false); err != nil || len(nodes) > 0 {
-			return err == nil, s.failures(), err
-		}
-	}
-	return false, fmt.Sprintf("%s made no such %s", strings.Join(s.nodes, ", "), s.what.Call), nil
-}
-
-func (s *diskErrors) failures() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var words []string
-	for _, node := range s.nodes {
-		if call := s.failed[node]; call.Failed > 0 {
-			words = append(words, fmt.Sprintf("%s got %s, from the %s", node, count(call.Failed, "I/O error"), call))
-		} else {
-			words = append(words, node+" made no such call")
-		}
-	}
-	return strings.Join(words, "; ")
+	return s.set(ctx, e)
 }
 
 // Undo gives the nodes time to exit because of their errors, and starts those that are stopped.
@@ -194,10 +118,10 @@ func (s *diskErrors) Undo(ctx context.Context, e *Env) error {
 // Gone checks that the nodes that had stopped run again.
 func (s *diskErrors) Gone(ctx context.Context, e *Env) (bool, string, error) {
 	if len(s.exited) == 0 {
-		return true, s.failures() + "; no node needed a restart", nil
+		return true, s.report() + "; no node needed a restart", nil
 	}
 	gone, seen, err := (&killNodes{victims{nodes: s.exited}}).Gone(ctx, e)
-	return gone, fmt.Sprintf("%s; %s had stopped, %s", s.failures(), strings.Join(s.exited, ", "), seen), err
+	return gone, fmt.Sprintf("%s; %s had stopped, %s", s.report(), strings.Join(s.exited, ", "), seen), err
 }
 
 // metDiskError reports whether a disk error that is not over has made a call of the node fail.

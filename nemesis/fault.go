@@ -139,6 +139,8 @@ func Kinds() []Kind {
 		{"disk-error", "make a few calls to a disk fail, without a restart: {at: leader, call: fsync, times: 1}",
 			decodeFields[DiskError], Form{StrainsNodes, 0, "{at: $nodes, call: $(write|fsync)}"},
 			Traits{MayExit: true, Worsens: "kill"}},
+		{"disk-hang", "leave one call to a disk without an answer until the fault ends: {at: leader, call: fsync}",
+			decodeFields[DiskHang], Form{}, Traits{Includes: "slow-disk"}},
 		{"elect", "make a node start elections until it leads", decodeElect, Form{}, Traits{}},
 		{"failpoint", "crash, block, delay or fail a node at a named step: {name: append.after-fsync, at: leader, " +
 			"action: crash}", decodeFields[Failpoint], Form{}, Traits{}},

@@ -25,6 +25,7 @@ type watch struct {
 	node, saw string    // the node that reached the moment, and how; saw is "" if none did
 	at        time.Time // when the detector saw it
 	lapsed    bool      // the call went on before the kill
+	taken     bool      // the next fault has taken the call over
 	took      time.Duration
 }
 
@@ -138,6 +139,7 @@ func (w *watch) end(ctx context.Context) {
 // takeTrap hands over the trap that holds the call. The caller must close it.
 func (w *watch) takeTrap() *trap {
 	defer delete(w.detectors, w.node)
+	w.taken = true
 	return w.detectors[w.node].(*callDetector).trap
 }
 
@@ -180,7 +182,7 @@ func (w *watch) prove(s Strike, seen string) (bites bool, proof string) {
 	switch {
 	case w.lapsed:
 		return false, seen + ", but not " + w.saw + ": the disk had already released the call"
-	case w.holdsFor(s):
+	case w.holdsFor(s), w.taken:
 		return true, seen + "; the disk stood still " + w.saw
 	case w.moment.call() != "":
 		seen += "; " + w.saw + ", the call went on"

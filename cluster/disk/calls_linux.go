@@ -36,14 +36,17 @@ type hold struct {
 	call     cluster.DiskCall
 	over     context.Context // ends when the calls go on
 	release  context.CancelFunc
-	replaced atomic.Bool // by a trap that makes calls fail, which the held calls must pass too
+	poll     time.Duration // how often a held call looks whether its process is killed
+	replaced atomic.Bool   // by a trap that makes calls fail or hang, which the held calls must pass too
 }
+
+const quickPoll, slowPoll = 2 * time.Millisecond, 20 * time.Millisecond
 
 // These limit the counts, so that they fit into one message of an agent.
 const mostKinds, longestKind = 100, 200
 
-// Trap holds the next call that fits t, and all calls after it; writes only after a write. It
-// releases what an earlier trap holds.
+// Trap holds the next call that fits t. Without Hang, it also holds all calls after it; writes only
+// after a write. It releases what an earlier trap holds.
 func (d *Disk) Trap(t cluster.DiskTrap) {
 	c := &d.calls
 	c.mu.Lock()
@@ -51,7 +54,7 @@ func (d *Disk) Trap(t cluster.DiskTrap) {
 	held := c.caught
 	c.trap, c.caught, c.failed = t, nil, cluster.DiskCall{}
 	if held != nil {
-		held.replaced.Store(t.Fail > 0)
+		held.replaced.Store(t.Fail > 0 || t.Hang)
 		held.release()
 	}
 }
@@ -100,7 +103,7 @@ func (d *Disk) call(ctx context.Context, name, file, to string, do func() syscal
 	switch h, after, fails := d.calls.arrive(call); {
 	case fails:
 		return syscall.EIO
-	case h != nil && killed(ctx, h.over, 2*time.Millisecond) && !after:
+	case h != nil && killed(ctx, h.over, h.poll) && !after:
 		return syscall.EINTR
 	case h != nil && h.replaced.Load():
 		return d.call(ctx, name, file, to, do)
@@ -131,9 +134,12 @@ func (c *calls) arrive(call cluster.DiskCall) (h *hold, after, fails bool) {
 	if call.Name == cluster.CallWrite && t.Call != call.Name { // it leaves more for a power loss to tear
 		return nil, false, false
 	}
+	if c.caught != nil && !t.Hang {
+		return c.caught, false, false
+	}
 	if c.caught != nil || t.Call != call.Name ||
 		t.Files != "" && !matches(t.Files, call.File) && (call.To == "" || !matches(t.Files, call.To)) {
-		return c.caught, false, false
+		return nil, false, false
 	}
 	if t.Skip > 0 {
 		c.trap.Skip--
@@ -146,8 +152,12 @@ func (c *calls) arrive(call cluster.DiskCall) (h *hold, after, fails bool) {
 		}
 		return nil, false, fails
 	}
-	c.caught = &hold{call: call}
-	c.caught.over, c.caught.release = context.WithTimeout(context.Background(), cluster.LongestHold)
+	c.caught = &hold{call: call, poll: slowPoll}
+	c.caught.over, c.caught.release = context.WithCancel(context.Background())
+	if !t.Hang { // a kill is about to come
+		c.caught.poll = quickPoll
+		time.AfterFunc(cluster.LongestHold, c.caught.release)
+	}
 	return c.caught, t.After, false
 }
 

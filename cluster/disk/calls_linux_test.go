@@ -21,12 +21,17 @@ func trapped(t *testing.T, d *Disk, trap cluster.DiskTrap, script string) *exec.
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+	awaitHeld(t, d)
+	return cmd
+}
+
+func awaitHeld(t *testing.T, d *Disk) {
+	t.Helper()
 	for began := time.Now(); d.Held() == (cluster.DiskCall{}); time.Sleep(time.Millisecond) {
 		if time.Since(began) > time.Minute {
-			t.Fatalf("%+v has caught no call of %s", trap, script)
+			t.Fatal("the trap has caught no call within a minute")
 		}
 	}
-	return cmd
 }
 
 func textOf(d *Disk, name string) string {
@@ -118,6 +123,28 @@ func TestTrap_HeldCallFails(t *testing.T) {
 	}
 	if got, want := d.Held(), (cluster.DiskCall{Name: "rename", File: "a", To: "b", Failed: 1}); got != want {
 		t.Errorf("the disk reports %+v, want %+v", got, want)
+	}
+}
+
+// The call that hangs may be one that was held before. Others pass it, even of the same kind.
+func TestTrap_Hang(t *testing.T) {
+	d := newDisk(t)
+	cmd := trapped(t, d, cluster.DiskTrap{Call: "fsync"}, "printf x >a; sync a; touch after")
+	d.Trap(cluster.DiskTrap{Call: "fsync", Hang: true})
+	awaitHeld(t, d)
+	other := exec.Command("sh", "-ec", `cd "$0"; printf y >b; sync b; mv b c`, d.Data())
+	if out, err := other.CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
+	}
+	if got := d.Held().String(); got != "fsync of a" || textOf(d, "after") != "gone" {
+		t.Errorf("the disk holds the %s, and the file after it is %q", got, textOf(d, "after"))
+	}
+	d.Trap(cluster.DiskTrap{})
+	if err := cmd.Wait(); err != nil {
+		t.Error(err)
+	}
+	if losePower(t, d); textOf(d, "a") != "x" {
+		t.Errorf("the late fsync has saved %q", textOf(d, "a"))
 	}
 }
 

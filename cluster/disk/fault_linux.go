@@ -69,7 +69,7 @@ func (d *Disk) killedWhileSlow(ctx context.Context) bool {
 	}
 	over, cancel := context.WithTimeout(context.Background(), slow)
 	defer cancel()
-	return killed(ctx, over, 20*time.Millisecond)
+	return killed(ctx, over, slowPoll)
 }
 
 // Test writes and fsyncs a file beside the data, and removes it.

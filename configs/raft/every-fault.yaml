@@ -72,6 +72,8 @@ nemesis:
       - {until: leader, within: 2m}
       - {broken-disk: leader, for: 300ms}
       - {until: leader, within: 2m}
+      - {disk-hang: {at: leader}, for: 300ms}
+      - {until: leader, within: 2m}
       - {disk-error: {at: leader, call: fsync}}
       - {until: leader, within: 2m}
       - {power-loss: leader, for: 300ms}
