@@ -177,13 +177,14 @@ func Provokers(causes []census.Cause) (all []census.Cause) {
 		name, nodes, _ := strings.Cut(c.Fault, ":")
 		kind, _ := nemesis.Find(name)
 		stops := kind.Form.Class == nemesis.StopsNodes
+		if name == "disk-error" || name == "disk-hang" { // a report of such a call would never come
+			continue
+		}
 		if kind.Form.Text == "" && kind.Traits.Includes != "" || stops && kind.Traits.MayExit { // it ends as that does
 			c.Fault, stops = kind.Traits.Includes+":"+nodes, true
 		}
 		switch {
 		case stops && c.Lasted == 0 && (kind.Traits.MayExit || kind.Traits.Graceful || nodes == " all"):
-			continue
-		case name == "disk-error": // a report of that error would never come
 			continue
 		case c.IsMaintenance():
 			c = atAllNodes(c)

@@ -27,7 +27,8 @@ func TestAtMoments_OneNode(t *testing.T) {
 
 // Without the failed call, a run would wait in vain for the line that reports it.
 func TestProvokers_DiskError(t *testing.T) {
-	if got := Provokers([]census.Cause{{Fault: "disk-error: {at: one}"}}); len(got) > 0 {
+	causes := []census.Cause{{Fault: "disk-error: {at: one}"}, {Fault: "disk-hang: {at: one}", Lasted: time.Second}}
+	if got := Provokers(causes); len(got) > 0 {
 		t.Errorf("a run would wait after %v", got)
 	}
 }
@@ -43,7 +44,7 @@ func TestProvokers_ShutdownAndMaintenance(t *testing.T) {
 	}
 }
 
-// Each call of a compaction meets a crash in one recipe, and an error in the other.
+// Each call of a compaction meets a crash, an error and a hang, each in its own recipe.
 func TestAtEachCall(t *testing.T) {
 	s := surveyOf(t, Base{Text: []byte("{name: e, cluster: {system: etcd}}")})
 	var l Lessons
@@ -54,10 +55,11 @@ func TestAtEachCall(t *testing.T) {
 	for recipe, want := range map[string]string{
 		"in-maintenance": "kill after rename, kill after unlink",
 		"failing-calls":  "disk-error before rename, disk-error before unlink",
+		"hanging-calls":  "slow-disk before rename, slow-disk before unlink",
 	} {
 		var got []string
 		byRecipe(t, s, recipe, l, 1).Nemesis.Each(func(task *nemesis.Step) {
-			if kindOf(*task).Name != "maintain" {
+			if kindOf(*task).Name != "maintain" || len(task.Meanwhile) == 0 {
 				return
 			}
 			m, effect := task.Meanwhile[0].Until.Moment(), kindOf(task.Meanwhile[1]).Effects()[0]

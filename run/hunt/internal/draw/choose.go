@@ -224,7 +224,7 @@ func (d draft) wholeRun(r *Recipe) (*scenario.Scenario, error) {
 	if r.Scope == Theme {
 		w.prolongSilences(written)
 	}
-	w.lessons.aimDiskErrors(written)
+	w.lessons.aimAtCalls(written)
 	return w.accept(e.withRestarts(written))
 }
 

@@ -9,17 +9,21 @@ import (
 	"schism/nemesis"
 )
 
-// aimDiskErrors lets disk errors strike a call that the system makes for its clients. Some systems
-// never fsync, and others write only to mapped files.
-func (l Lessons) aimDiskErrors(list steps) {
+// aimAtCalls lets disk errors and hangs strike a call that the system makes for its clients. Some
+// systems never fsync, and others write only to mapped files.
+func (l Lessons) aimAtCalls(list steps) {
 	other := map[string]string{cluster.CallWrite: cluster.CallFsync, cluster.CallFsync: cluster.CallWrite}
+	misses := func(call, files string) bool { return files == "" && !l.often(call) && l.often(other[call]) }
 	each(list, func(s *step) {
-		f, ok := s.Fault.(*nemesis.DiskError)
-		if !ok || f.Files != "" {
-			return
-		}
-		if call := cmp.Or(f.Call, cluster.CallWrite); !l.often(call) && l.often(other[call]) {
-			f.Call, f.Partial = other[call], false
+		switch f := s.Fault.(type) {
+		case *nemesis.DiskError:
+			if call := cmp.Or(f.Call, cluster.CallWrite); misses(call, f.Files) {
+				f.Call, f.Partial = other[call], false
+			}
+		case *nemesis.DiskHang:
+			if call := cmp.Or(f.Call, cluster.CallFsync); misses(call, f.Files) {
+				f.Call = other[call]
+			}
 		}
 	})
 }

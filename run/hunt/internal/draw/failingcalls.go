@@ -22,13 +22,9 @@ func (e *episode) failingCalls() steps {
 		e.drawn = nil
 		e.allowed = filter(e.allowed, func(k nemesis.Kind) bool { return k.Name != "power-loss" })
 	}
-	var calls []Moment
-	for _, m := range e.moments(true) {
-		if m.After && strings.HasPrefix(m.Call, cluster.CallFsync+" ") == fsyncs { // each call has such a moment
-			m.After, m.Causes = false, []census.Cause{pick(e.random, m.Causes[:min(2, len(m.Causes))]...)}
-			calls = append(calls, m)
-		}
-	}
+	calls := filter(e.beforeEachCall(), func(m Moment) bool {
+		return strings.HasPrefix(m.Call, cluster.CallFsync+" ") == fsyncs
+	})
 	fail := func(_ Moment, node nemesis.Selector, _ nemesis.Kind, leave steps) steps {
 		var loss steps
 		if fsyncs {
@@ -38,4 +34,15 @@ func (e *episode) failingCalls() steps {
 		return during(e.strike("disk-error: {at: %s, held: true}", node), leave, wait(e.beat), loss)
 	}
 	return e.atEachCall(calls, fail)
+}
+
+// beforeEachCall returns the moment before each kind of call, with one of its likeliest causes.
+func (w *writer) beforeEachCall() (calls []Moment) {
+	for _, m := range w.moments(true) {
+		if m.After { // each call has such a moment
+			m.After, m.Causes = false, []census.Cause{pick(w.random, m.Causes[:min(2, len(m.Causes))]...)}
+			calls = append(calls, m)
+		}
+	}
+	return calls
 }

@@ -94,6 +94,9 @@ func inGo() []*Recipe {
 		{Name: "failing-calls", Scope: Quick, Weight: 8, write: (*episode).failingCalls,
 			About: "Each kind of disk call that earlier runs have shown fails once, and the node restarts later. " +
 				"It shows compactions, snapshots and recoveries that delete old data although the new is not saved."},
+		{Name: "hanging-calls", Scope: Quick, Weight: 8, write: (*episode).hangingCalls,
+			About: "Each kind of disk call that earlier runs have shown hangs once, while leaders or snapshots change. " +
+				"It shows background work that ends in another role or term, or undoes newer work."},
 		{Name: "power-losses", Scope: Quick, Weight: 2, write: (*episode).powerLosses, factor: ifSystemIsSlow,
 			About: "Eight short power losses, of one node or of all, and half of them under full load. " +
 				"It shows writes that lack an fsync."},

@@ -3,6 +3,7 @@
 # a message which never comes.
 needs: [elections, one-member]
 set: {workload: {name: register, mix: {read: 1, write: 3}, write-once: 50%}}
+times: 2
 steps:
   - {remove: one-follower, name: first}
   - {until: recovered, within: $patience}

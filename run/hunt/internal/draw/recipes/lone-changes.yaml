@@ -1,14 +1,19 @@
-# The leader is asked to remove a member right after it is cut off, and later to add it again. It
-# shows a leader that changes the members without a majority.
+# The leader is asked for a change right after it is cut off: to remove itself, to remove a follower,
+# and to add that again. It shows a leader that changes the members without a majority.
+weight: 2
 needs: [elections]
 set: {}
 steps:
   - partition: [leader, rest]
-    name: alone
+    name: itself
     at-once: true
-    meanwhile:
-      - {remove: $(one-follower|one-follower|nodes of alone), name: out}
-      - wait: $beats(1)
+    meanwhile: [{remove: nodes of itself}, {wait: $beats(1)}]
+  - {until: recovered, within: $patience}
+  - add: nodes of itself
+  - {until: recovered, within: $patience}
+  - partition: [leader, rest]
+    at-once: true
+    meanwhile: [{remove: one-follower, name: out}, {wait: $beats(1)}]
   - {until: written, within: $patience}
   - partition: [leader, rest]
     at-once: true

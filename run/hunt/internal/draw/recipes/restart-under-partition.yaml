@@ -2,6 +2,7 @@
 # which cannot answer.
 needs: [three-nodes]
 set: {}
+times: 2
 steps:
   - partition: [$(leader|one), rest]
     meanwhile: [{wait: $beats($(0.33|2.5))}, {rolling-restart: all}]
