@@ -91,6 +91,9 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 20/s}
 		for _, f := range state.Findings {
 			got += strings.Join(f.Anomalies, " ")
 		}
+		if says := strings.Contains(state.Doubt(), "has not tested elections"); says != (want == "") {
+			t.Errorf("%s: the doubt is %q", defects, state.Doubt())
+		}
 		if got != want {
 			t.Errorf("%s: found %q in %s, want %q; learned %+v", defects, got, state.Counts(), want, state.Learned.Leader)
 		}

@@ -166,3 +166,12 @@ func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over 
 	}
 	return gap, over
 }
+
+// doubt says that the hunt has tested no elections, although the writes depend on a leader.
+func (l *leadership) doubt() string {
+	if !l.Leads || l.Failover > 0 {
+		return ""
+	}
+	return "No node took over from the leader, so the hunt has not tested elections. If your system should fail " +
+		"over, set timeouts.failover, which makes that outage a finding."
+}
