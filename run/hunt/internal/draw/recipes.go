@@ -133,6 +133,8 @@ func inGo() []*Recipe {
 		{Name: "lone-additions", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).loneAdditions,
 			About: "The leader is cut off from its followers, and asked to add two nodes that only it can reach. " +
 				"It shows changes that overlap, new members that count too early, and additions that cannot be undone."},
+		{Name: "even-halves", Scope: Theme, Weight: 1, Needs: elections, write: (*episode).evenHalves,
+			About: "Four nodes are split in the middle. It shows a half that takes itself for a majority."},
 		{Name: "long-outage", Scope: Theme, Weight: 1, write: (*episode).longOutage, factor: rarerIfOutageIsLong,
 			About: "One fault outlasts the slowest time-out, or 30 s, and clients wait even longer. " +
 				"It shows requests that a node sends again, sessions that expire, and peers that give up."},
