@@ -8,8 +8,8 @@ import (
 	"schism/checker"
 )
 
-// A panic that a node survives breaks no promise, so it is no finding. But it often shows a bug
-// long before a client does.
+// A panic that a node survives, or that comes while its disk fails, breaks no promise. So it is no
+// finding, but it often shows a bug long before a client does.
 
 // survived is one kind of such panics.
 type survived struct {
@@ -50,6 +50,6 @@ func (s *State) doubtOfPanics() string {
 	if all == nil {
 		return ""
 	}
-	return fmt.Sprintf("Nodes survived panics, which may be bugs. The report of each run quotes one kind: %s.",
+	return fmt.Sprintf("Nodes had panics that may be bugs. The report of each run quotes one kind: %s.",
 		strings.Join(all, ", "))
 }

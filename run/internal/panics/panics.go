@@ -1,5 +1,5 @@
-// Package panics finds the panics that nodes have survived. A web server catches that of a handler,
-// a supervisor restarts an Erlang process, and most languages let a thread die alone. Clients may
+// Package panics finds the panics that no check reports. A web server catches that of a handler, a
+// supervisor restarts an Erlang process, and most languages let a thread die alone. Clients may
 // notice none of this, but the log shows it.
 package panics
 
@@ -46,20 +46,32 @@ const (
 	mostNotes  = 3
 )
 
-// Notes returns a note for each of the first kinds of panics in the logs of a run. It leaves out
-// the nodes that have exited, which the checks judge, and those whose disk has failed.
+// blamesDisk matches the last words of a node that gives up because its disk has failed.
+var blamesDisk = lazy.Regexp(`(?i)err(or|no)?\b|EIO|ENOSPC|space|disk|i/o|sync|writ|sav(e|ing)|stor|persist|flush|` +
+	`SIGBUS|\b(rv|rc|ret|res|result|status)\b`)
+
+// Notes returns a note for each of the first kinds of panics of a run. The checks judge the nodes
+// that have exited, and a disk that fails explains most panics. But one that ends a node then
+// without a word about the disk is often a bug in the handling of the error.
 func Notes(dir string, h *history.History) (notes []checker.Note) {
 	all, where := nodes.Of(h), make(map[string][]string)
-	for _, node := range all {
-		if excused(h, node) {
-			continue
+	add := func(node, text string) {
+		kind := kindOf(text, all)
+		if where[kind] == nil && len(notes) < mostNotes {
+			notes = append(notes, checker.Note{Kind: checker.NotePanic, Text: text, Panic: kind})
 		}
-		for _, text := range inFile(logline.File(dir, node)) {
-			kind := kindOf(text, all)
-			if where[kind] == nil && len(notes) < mostNotes {
-				notes = append(notes, checker.Note{Kind: checker.NotePanic, Text: text, Panic: kind})
+		where[kind] = append(where[kind], node)
+	}
+	for _, x := range h.Exits {
+		if why := x.Reason(); x.Expected != "" && x.Crashed() && why != "" && !blamesDisk().MatchString(why) {
+			add(x.Node, why)
+		}
+	}
+	for _, node := range all {
+		if !excused(h, node) {
+			for _, text := range inFile(logline.File(dir, node)) {
+				add(node, text)
 			}
-			where[kind] = append(where[kind], node)
 		}
 	}
 	for i, n := range notes {

@@ -85,3 +85,19 @@ func TestNotes(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// A node may give up when its disk fails. A broken invariant is something else.
+func TestNotes_WhileADiskFails(t *testing.T) {
+	for words, noted := range map[string]bool{
+		"db: log.c:814: removeSuffix: Assertion `index <= logLastIndex(l)' failed.": true,
+		"panic: log not found":                                   true,
+		"db: log.c:90: append: Assertion `rv == 0' failed.":      false,
+		"panic: failed to save current term: input/output error": false,
+		"shutting down": false,
+	} {
+		h := &history.History{Exits: []history.Exit{{Node: "n1", Words: words, Expected: "its disk failed"}}}
+		if notes := Notes(t.TempDir(), h); (len(notes) == 1 && notes[0].Text == "Panic in the log of n1: "+words) != noted {
+			t.Errorf("%q has the notes %v", words, notes)
+		}
+	}
+}
