@@ -157,10 +157,11 @@ func TestChoose_KeepsFirstTurn(t *testing.T) {
 // The first turn of a theme may be its only one. It has three nodes and a workload that shows
 // losses. Later runs have the other sizes and workloads too.
 func TestDraw_FirstTurns(t *testing.T) {
+	needMoreNodes := []string{"each-partner", "even-halves"}
 	had, hidden, large := make(map[string]bool), false, false
 	for _, one := range firstRuns(t, surveyed(t, store), Lessons{}, 160) {
 		hides := one.Workload.Name == "mutex" || one.Workload.Name == "multi-register"
-		big := one.Recipe.Scope == Theme && one.Recipe.Name != "each-partner" && // it needs more nodes
+		big := one.Recipe.Scope == Theme && !slices.Contains(needMoreNodes, one.Recipe.Name) &&
 			len(one.Layout().Founders(one.Nodes()).Nodes) > FewestNodes
 		if !had[one.Recipe.Name] && one.Recipe.Scope == Theme && (hides || big) {
 			t.Errorf("%s begins with %s on %v", one.Recipe.Name, one.Workload.Name, one.Nodes())

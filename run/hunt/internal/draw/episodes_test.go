@@ -61,6 +61,8 @@ func TestRecipes_All(t *testing.T) {
 			s = etcd
 		} else if r.Name == "halfway" || r.Name == "strangers" || r.Name == "lone-additions" {
 			s = surveyed(t, store, "cluster.nodes=3", "timeouts.failover=1s")
+		} else if r.Name == "even-halves" {
+			s = surveyed(t, store)
 		}
 		if !strings.Contains(r.About, ". ") || !strings.HasSuffix(r.About, ".") {
 			t.Errorf("%s must say what happens, and which bugs that shows: %q", r.Name, r.About)

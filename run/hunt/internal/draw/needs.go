@@ -30,6 +30,8 @@ var needs = map[string]need{
 		func(w *writer) bool { return w.Leads }},
 	"maintenance": {"a system that offers maintenance",
 		func(w *writer) bool { return w.can("maintain") }},
+	"odd-nodes": {"an odd number of nodes, so that one side of each cut has a majority",
+		func(w *writer) bool { return len(w.members())%2 == 1 }},
 	"one-member": {"a system that works with a single member", func(w *writer) bool {
 		_, fixed := w.base.Cluster.Options.(systems.FixedReplicas)
 		return !fixed

@@ -32,6 +32,7 @@ workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, ti
 	var spaces []*Space
 	for _, set := range [][]string{
 		{"cluster.nodes=3"}, {"cluster.nodes=5"}, {"cluster.nodes=3", "cluster.spares=1", "workload.retry=same-identity"},
+		{"cluster.nodes=4"},
 	} {
 		spaces = append(spaces, surveyOf(t, Base{Text: []byte(text), Set: set}))
 	}

@@ -1,7 +1,7 @@
 # A deposed leader is repaired, and restarts when no other live node has the newest writes. It shows
 # a log or a snapshot that is replaced in memory, but not on the disk.
 weight: 2
-needs: [elections, short-timeouts] # else all clients would wait at the first leader
+needs: [elections, odd-nodes, short-timeouts] # with long ones, all clients would wait at the first leader
 set: {workload: {name: register, mix: {read: 1, write: 9}, keys: 20, write-once: 40%}}
 times: 3
 steps:

@@ -2,7 +2,7 @@
 # election asks it in the same term. It shows votes that are not saved or lack an fsync, and so
 # are given twice.
 weight: 2
-needs: [elections, known-leader]
+needs: [elections, known-leader, odd-nodes]
 set: {workload: {name: register, mix: {read: 1, write: 4}, write-once: 30%}}
 times: 5 # a split vote or a quick winner spoils most rounds
 steps:
