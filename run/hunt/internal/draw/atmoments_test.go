@@ -75,7 +75,7 @@ func TestAtEachCall(t *testing.T) {
 	}
 }
 
-// A follower's own snapshots have the same files, so the wait must be for the one that has been away.
+// Each node makes snapshots with the same files, so the wait must be for the one that was away.
 func TestHangingCalls_SlowReceiver(t *testing.T) {
 	var l Lessons
 	for _, call := range []string{"create snap/.touch", "rename snap/tmp*", "rename wal/*"} {
@@ -85,8 +85,8 @@ func TestHangingCalls_SlowReceiver(t *testing.T) {
 	s := surveyOf(t, Base{Text: []byte("{name: e, cluster: {system: etcd, nodes: 3}}")})
 	away := byRecipe(t, s, "hanging-calls", l, 1).Nemesis[0].Steps[1]
 	i := slices.IndexFunc(away.Meanwhile, func(s step) bool { return s.End == away.Name })
-	if m := away.Meanwhile[i].Until.Moment(); m.Before != "rename" || m.Files != "snap/tmp*" || m.At[0] != nodesOf(away) ||
-		kindOf(away.Meanwhile[i+1]).Name != "disk-hang" {
+	m, next := away.Meanwhile[i].Until.Moment(), kindOf(away.Meanwhile[i+1]).Name
+	if m.Before != "rename" || m.Files != "snap/tmp*" || m.At[0] != nodesOf(away) || next != "disk-hang" {
 		t.Errorf("after %v come %v", away, away.Meanwhile[i:])
 	}
 }
