@@ -15,6 +15,7 @@ func (e *episode) hangingCalls() steps {
 	if e.allowAll(); !e.can("disk-hang", "kill") {
 		return nil
 	}
+	e.propose("workload.timeout", e.lessons.shortTimeout()) // else all clients may wait for the one node
 	calls := e.atEachCall(e.beforeEachCall(), e.hangAt)
 	if calls == nil {
 		return nil
