@@ -94,6 +94,9 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 20/s}
 		if says := strings.Contains(state.Doubt(), "has not tested elections"); says != (want == "") {
 			t.Errorf("%s: the doubt is %q", defects, state.Doubt())
 		}
+		if at := state.Learned.Leader.AtRest; want != "" && (at < 300*time.Millisecond || at > time.Second) {
+			t.Errorf("%s: the failover at rest takes %v", defects, at)
+		}
 		if got != want {
 			t.Errorf("%s: found %q in %s, want %q; learned %+v", defects, got, state.Counts(), want, state.Learned.Leader)
 		}

@@ -83,10 +83,17 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 // learnAtRest learns from a kill of the leader after which the clients rested.
 func (l *leadership) learnAtRest(h *history.History) string {
 	for _, f := range h.Struck() {
-		if gap, over := writeGap(h, f); f.F == "kill" && over && !struckFollower(h, f) {
-			l.AtRest = gap.Round(10 * time.Millisecond)
-			return fmt.Sprintf("a node takes over from the leader within %v while the clients rest", l.AtRest)
+		gap, over := writeGap(h, f)
+		if f.F != "kill" || !over || struckFollower(h, f) {
+			continue
 		}
+		for _, s := range h.Sightings() { // no write can show the next leader during the rest
+			if s.At > f.Active && s.Leads() && !slices.Contains(f.Resolved().Targets[string(nemesis.Leader)], s.Node) {
+				gap = min(gap, s.At-f.Start)
+			}
+		}
+		l.AtRest = max(leastFailover, gap.Round(10*time.Millisecond))
+		return fmt.Sprintf("a node takes over from the leader within %v while the clients rest", l.AtRest)
 	}
 	return "no node takes over quickly while the clients rest either"
 }

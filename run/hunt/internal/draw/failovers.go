@@ -75,14 +75,11 @@ func (e *episode) failovers() (all steps) {
 }
 
 // failoverAtRest kills the leader while the clients rest. Requests that keep a system from electing
-// the next one are a bug, and no reason to expect less of it.
+// the next one are a bug, and no reason to expect less of it. No step waits for that leader: by now
+// it is likely that none comes.
 func (e *episode) failoverAtRest() steps {
-	const writing = 2 * time.Second
-	rest := wait(LongestFailover / 2) // a guess needs writes
-	if e.Leads {
-		rest = until(nemesis.UntilLeaderChanged, LongestFailover)
-	}
-	return join(during(e.strike("kill: leader"), e.atRate(0, rest), wait(writing)), e.recovery(0))
+	const resting, writing = LongestFailover / 2, 2 * time.Second
+	return join(during(e.strike("kill: leader"), e.atRate(0, wait(resting)), wait(writing)), e.recovery(0))
 }
 
 const failoverSetting = "timeouts.failover"
