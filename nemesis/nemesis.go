@@ -116,7 +116,8 @@ type life struct {
 	active  time.Time     // when it was applied, on the clock of the run
 	await   func(ctx context.Context, c Condition, within time.Duration, known knownLeaders) (knownLeaders, error)
 	unmet   error        // why its condition did not become true
-	over    bool         // a step inside has ended it
+	over    bool         // a step inside, or its time limit, has ended it
+	early   sync.Once    // ends it so
 	skipped bool         // an earlier step has failed, and has said why
 	code    history.Code // why it has no effect
 	bypass  bypass
@@ -177,7 +178,7 @@ func (l *life) stay(ctx context.Context) error {
 		return l.proveLinksUsed(ctx)
 	}
 	if lasted {
-		if err := errors.Join(l.meanwhile(ctx), l.proving.Wait()); err != nil || l.over {
+		if err := errors.Join(l.playInside(ctx), l.proving.Wait()); err != nil || l.over {
 			return err
 		}
 	} else {
@@ -189,13 +190,30 @@ func (l *life) stay(ctx context.Context) error {
 	return l.prove(ctx, "at its end: ")
 }
 
-// endEarly measures the fault once more and ends it, while the steps inside it go on.
-func (l *life) endEarly(ctx context.Context) error {
-	if l.over {
-		return nil
+// playInside carries out the steps inside the fault, and ends the fault if they take too long.
+func (l *life) playInside(ctx context.Context) error {
+	if l.step.AtMost == 0 {
+		return l.meanwhile(ctx)
 	}
-	err := errors.Join(l.proving.Wait(), l.prove(ctx, "at its end: "), l.end(ctx))
-	l.over = true
+	var limit errgroup.Group
+	playing, done := context.WithCancel(ctx)
+	limit.Go(func() error {
+		if clock.Sleep(playing, l.step.AtMost-clock.Since(ctx, l.active)); playing.Err() != nil {
+			return nil
+		}
+		return l.endEarly(ctx)
+	})
+	err := l.meanwhile(ctx)
+	done()
+	return errors.Join(err, limit.Wait())
+}
+
+// endEarly measures the fault once more and ends it, while the steps inside it go on.
+func (l *life) endEarly(ctx context.Context) (err error) {
+	l.early.Do(func() {
+		err = errors.Join(l.proving.Wait(), l.prove(ctx, "at its end: "), l.end(ctx))
+		l.over = true
+	})
 	return err
 }
 

@@ -41,7 +41,8 @@ type Step struct {
 	Until     Condition     // the zero value: none
 	For       time.Duration // with Until: the time limit for the condition
 	Meanwhile []Step
-	AtOnce    bool // the steps in Meanwhile begin while the fault is proved, and not after that
+	AtOnce    bool          // the steps in Meanwhile begin while the fault is proved, and not after that
+	AtMost    time.Duration // the fault ends after this time, even if those steps go on; 0: no limit
 }
 
 // Length is the longest time that one round can take according to the schedule. Operations, and
@@ -311,6 +312,9 @@ func (s Step) String() string {
 	}
 	if s.End != "" {
 		parts = append(parts, "end: "+s.End)
+	}
+	if len(s.Meanwhile) > 0 && s.AtMost > 0 {
+		parts = append(parts, fmt.Sprintf("at most %v", s.AtMost))
 	}
 	switch {
 	case s.Ask != nil:

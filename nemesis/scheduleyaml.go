@@ -13,6 +13,9 @@ import (
 // entryFields are the fields of an entry that a step does not have.
 var entryFields = []string{"at", "every", "jitter", "times", "sequence"}
 
+// stepFields are the fields of a step beside its fault.
+var stepFields = []string{"ask", "at-most", "at-once", "end", "for", "meanwhile", "name", "wait", "until", "within"}
+
 // DecodeYAML reads the times of an entry, and either a single fault or a `sequence`.
 func (e *Entry) DecodeYAML(n *yaml.Node, d *strictyaml.Document) {
 	var step []strictyaml.Field
@@ -101,8 +104,11 @@ func (s *Step) decode(n *yaml.Node, fields []strictyaml.Field, known []string, d
 		case "at-once":
 			had["at-once"] = f.Key
 			d.Value(f.Value, &s.AtOnce)
+		case "at-most":
+			had["at-most"] = f.Key
+			d.Value(f.Value, &s.AtMost)
 		default:
-			s.fault(f, append(known, "ask", "at-once", "end", "for", "meanwhile", "name", "wait", "until", "within"), d)
+			s.fault(f, slices.Concat(known, stepFields), d)
 		}
 	}
 	if d.Failures() == before {
@@ -142,6 +148,9 @@ func (s *Step) checkFields(n *yaml.Node, had map[string]*yaml.Node, d *strictyam
 			"a name belongs beside a fault, or inside ask, or beside a wait for a line or a call")
 	case had["at-once"] != nil && meanwhile == nil:
 		d.Fail(had["at-once"], "write it beside the fault whose steps must not wait", "at-once needs meanwhile")
+	case had["at-most"] != nil && (meanwhile == nil || s.AtMost == 0):
+		d.Fail(had["at-most"], "write at-most: 10s beside a fault with meanwhile; other faults have for",
+			"at-most needs meanwhile, and a time greater than 0")
 	case s.Ask != nil && (s.Fault != nil || len(had) > 0):
 		d.Fail(n, "write two steps", "an operation needs its own step")
 	case s.Ask != nil:
@@ -219,6 +228,9 @@ func (s Step) fields() (fields []any) {
 	}
 	if s.Name != "" {
 		fields = append(fields, "name", s.Name)
+	}
+	if len(s.Meanwhile) > 0 && s.AtMost > 0 {
+		fields = append(fields, "at-most", s.AtMost.String())
 	}
 	switch {
 	case onlyMoment:

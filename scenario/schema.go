@@ -327,7 +327,7 @@ func (g *schemer) entry() schema {
 func (g *schemer) step(others schema) schema {
 	span := g.of(reflect.TypeFor[time.Duration]())
 	properties := schema{
-		"for": span, "wait": span, "within": span, "name": schema{"type": "string"},
+		"for": span, "wait": span, "within": span, "at-most": span, "name": schema{"type": "string"},
 		"until": g.of(reflect.TypeFor[nemesis.Condition]()), "end": schema{"type": "string"},
 	}
 	needed := []string{"wait", "until", "end", "ask"} // one of them, or of the faults, or a sequence

@@ -27,7 +27,7 @@ func (c *Candidate) SmallerSettings(free func(path string) bool) iter.Seq[Change
 		options := d.resets(func(path string) bool { return causes.IsOption(path) && free(path) })
 		sizes := slices.Concat(least, d.plainCuts(), d.shorterTimes(), d.requiredMoments())
 		lines := d.resets(func(path string) bool { return !causes.MayCause(path) && free(path) })
-		lines = append(lines, d.earlierStart()...)
+		lines = slices.Concat(lines, d.earlierStart(), d.withoutLimits())
 		all := slices.Concat(options, sizes, lines)
 		for _, some := range slices.Concat([][]edit{all}, halves(options), halves(sizes), [][]edit{lines}) {
 			if len(some) > 0 {
@@ -131,6 +131,16 @@ func (d *draft) requiredMoments() (edits []edit) {
 	d.schedule.Each(func(step *nemesis.Step) {
 		if moment := step.Until.Moment(); isMoment(*step) && moment.Optional {
 			edits = append(edits, edit{"without optional in until: " + step.Until.String(), func() { moment.Optional = false }})
+		}
+	})
+	return edits
+}
+
+// withoutLimits lets faults last as long as the steps inside them.
+func (d *draft) withoutLimits() (edits []edit) {
+	d.schedule.Each(func(step *nemesis.Step) {
+		if step.AtMost > 0 {
+			edits = append(edits, edit{"without at-most in " + step.Fault.Kind(), func() { step.AtMost = 0 }})
 		}
 	})
 	return edits
