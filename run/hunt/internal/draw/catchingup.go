@@ -55,7 +55,7 @@ func (e *episode) changingSender() steps {
 func (e *episode) afterAbsence(disturb func(e *episode, back steps) steps) steps {
 	e = e.next(e.follower())
 	away, missed := e.fault(isolating("kill"), same), join(e.untilWritten(), wait(behind), e.maintenance(nemesis.All))
-	return join(during(away, missed, disturb(e, end(away))), e.recovery(1), e.rely(), e.inspect())
+	return join(during(away, missed, disturb(e, end(away))), e.relyOnReturn(), e.inspect())
 }
 
 // manyWrites lets a node fall behind by thousands of writes, to hundreds of keys.

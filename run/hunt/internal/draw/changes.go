@@ -146,10 +146,10 @@ func (c *changer) among(change step) steps {
 		kind = "kill"
 	}
 	victim := c.leaderOr(nemesis.One, 60)
-	if !ok || c.chance(25) {
+	if !ok || c.chance(10) {
 		return during(change)
 	}
-	if c.elects && c.can("transfer", "delay") && change.Fault.Kind() != "upgrade" && c.chance(25) {
+	if c.elects && c.can("transfer", "delay") && change.Fault.Kind() != "upgrade" && c.chance(20) {
 		// On slow links the change is not committed yet. Its node may be the next leader.
 		slow := c.strike("delay: {by: %v, links: all->all}", c.lag(unnoticed/2))
 		heir := nodesOf(change)
@@ -158,7 +158,7 @@ func (c *changer) among(change step) steps {
 		}
 		return during(slow, during(change, c.wait(0, unnoticed/2, unnoticed), during(c.strike("transfer: %s", heir))))
 	}
-	inside := c.survivesLoss() && c.chance(50)
+	inside := c.survivesLoss() && c.chance(35)
 	if joins := change.Fault.Kind(); inside && (joins == "add" || joins == "replace") {
 		c.doubtful++
 	}
@@ -168,6 +168,8 @@ func (c *changer) among(change step) steps {
 			c.maintenance(nemesis.All))
 	case inside:
 		return during(c.fault(isolating(kind), victim), c.wait(unnoticed, failover), during(change))
+	case c.can("delay") && change.Fault.Kind() != "upgrade" && c.chance(80):
+		return c.betweenStages(change, c.fault(isolating(kind), victim))
 	}
 	gap := c.beats(pick(c.random, 0, 0, 1.0/30, 1.0/10, unnoticed, 1))
 	failure := c.forAWhile(c.fault(isolating(kind), victim))
@@ -175,4 +177,25 @@ func (c *changer) among(change step) steps {
 		return during(change, failure)
 	}
 	return during(change, wait(gap), failure)
+}
+
+// betweenStages writes a failure between two stages of a change of the members: a new node may be a
+// learner first, and both lists of members may count for a while. On fast links, all stages are
+// over within milliseconds. On slow ones, each lasts at least a round trip.
+func (c *changer) betweenStages(change, failure step) steps {
+	lag, kind := c.lag(unnoticed/2), change.Fault.Kind()
+	hops := []time.Duration{1, 2, 3, 4, 5, 6, 8}
+	if kind != "remove" { // the node must start and catch up
+		hops = append(hops, 10, 12, 14, 17, 20, 24)
+	}
+	// The failure mostly lasts until another leader has had to complete the change.
+	interruption := lasting(failure, c.beats(pick(c.random, unnoticed, failover, failover)))
+	switch {
+	case c.can("kill") && c.chance(35): // the nodes must read that stage from their disks
+		interruption = c.crash(nemesis.All)
+	case kind == "add" && c.elects && c.can("partition") && c.chance(30):
+		interruption = lasting(c.strike("partition: [[leader, %s], rest]", nodesOf(change)), c.beats(2*failover))
+	}
+	slow := c.strike("delay: {by: %v, links: all->all}", lag)
+	return during(slow, during(change, wait(lag*pick(c.random, hops...)), interruption))
 }

@@ -224,6 +224,7 @@ func (d draft) wholeRun(r *Recipe) (*scenario.Scenario, error) {
 	if r.Scope == Theme {
 		w.prolongSilences(written)
 	}
+	w.limitStrains(written)
 	w.lessons.aimAtCalls(written)
 	return w.accept(e.withRestarts(written))
 }

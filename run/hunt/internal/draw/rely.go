@@ -2,6 +2,7 @@ package draw
 
 import (
 	"fmt"
+	"time"
 
 	"schism/nemesis"
 )
@@ -30,6 +31,17 @@ func (e *episode) rely() steps {
 		return nil
 	}
 	return join(during(e.fault(otherFollower, same), written), e.recovery(unnoticed))
+}
+
+// relyOnReturn is rely for a victim that has just come back, with the wait for its recovery. That
+// wait comes last, and the clients rest first: their writes would soon bring a snapshot, which may
+// repair a follower that is stuck.
+func (e *episode) relyOnReturn() steps {
+	rely := e.rely()
+	if rely == nil || !e.can("load") {
+		return join(e.recovery(1), rely)
+	}
+	return join(e.atRate(0, wait(e.beats(failover)+e.lessons.Startup.Round(100*time.Millisecond))), rely)
 }
 
 // demandWrite returns the step that waits for a write while one node is away. It is an anomaly if

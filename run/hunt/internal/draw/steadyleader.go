@@ -20,7 +20,7 @@ func (e *episode) steadyLeader() steps {
 	}
 	slow := e.slowInput(e.lag(unnoticed))
 	lives := join(during(e.fault(isolating("kill"), same), e.fallingBehind()), e.shortLives())
-	return join(all, during(slow, lives), e.recovery(1), e.rely())
+	return join(all, during(slow, lives), e.relyOnReturn())
 }
 
 // slowInput delays what the victim gets, so some message is always on its way to it.
