@@ -65,20 +65,33 @@ func (r *run) awaitRecovery(asked context.Context, last *final.Reader) error {
 	defer judging.Wait()
 	defer stop()
 	judging.Go(func() { r.judgeLastReads(ctx, stop) })
-	return r.health.AwaitRecovery(ctx, r.end(last))
+	return r.health.AwaitRecovery(ctx, r.end(ctx, last))
 }
 
 // endsInLongOutage reports whether a run with large values is already unavailable, and its outage
-// goes on. The proof that the system never comes back would take minutes more.
+// goes on. Even a short proof that the system never comes back would take minutes more.
 func (r *run) endsInLongOutage(ctx context.Context) bool {
-	outage := liveness.Checker{Limits: r.s.LivenessLimits()}
-	if r.clients.size == 0 || !slices.Contains(r.s.Checks, outage.Name()) ||
-		slices.Contains(r.s.Expect.Allow, checker.Unavailable) {
+	if r.clients.size == 0 {
 		return false
 	}
-	h, err := loadHistory(r.dir) // judgeRun reports an error
-	return err == nil && liveness.OutageSoFar(h) > 0 && slices.ContainsFunc(checker.Guarded(ctx, outage, h).Anomalies,
-		func(a checker.Anomaly) bool { return a.Name == checker.Unavailable })
+	was, still := r.unavailable(ctx)
+	return was && still
+}
+
+// unavailable reports whether the history has an outage of many failovers that the scenario
+// forbids, and whether the system is still in an outage.
+func (r *run) unavailable(ctx context.Context) (was, still bool) {
+	all := r.s.LivenessLimits()
+	outage := liveness.Checker{Limits: liveness.Limits{Outage: all.Outage, Stall: all.Stall}} // the others may be short
+	if !slices.Contains(r.s.Checks, outage.Name()) || slices.Contains(r.s.Expect.Allow, checker.Unavailable) {
+		return false, false
+	}
+	h, err := loadHistory(r.dir)
+	if err != nil { // judgeRun reports it
+		return false, false
+	}
+	return slices.ContainsFunc(checker.Guarded(ctx, outage, h).Anomalies,
+		func(a checker.Anomaly) bool { return a.Name == checker.Unavailable }), liveness.OutageSoFar(h) > 0
 }
 
 // impatient returns a context that ends after Options.GiveUp, if that is set. It ends sooner in a
@@ -105,7 +118,7 @@ func (r *run) impatient(ctx context.Context) (context.Context, context.CancelFun
 const unusedRound = 1000
 
 // end configures the wait for the system to serve again after the last fault.
-func (r *run) end(last *final.Reader) health.End {
+func (r *run) end(ctx context.Context, last *final.Reader) health.End {
 	unused := r.s.Workload.Options()
 	unused.Round, unused.WriteOnce = unusedRound+r.o.Round, 0
 	// The wait takes minutes, and would add little to a run that has its anomaly.
@@ -115,6 +128,10 @@ func (r *run) end(last *final.Reader) health.End {
 	return health.End{
 		Reads: last.Reads, ReadRest: last.ReadRest,
 		Always: wanted && r.demandsRecovery(), IfUnknown: wanted && !others,
+		Condemned: sync.OnceValue(func() bool {
+			was, _ := r.unavailable(ctx)
+			return was && !others
+		}),
 		MayPause: r.s.Limits.LeaderChanges == nil && r.s.Limits.TermGrowth == nil, // a pause may cause an election
 		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),
 		Kind:     r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Unused: r.kind().New(unused),

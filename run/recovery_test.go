@@ -296,6 +296,28 @@ func TestRun_LongOutage(t *testing.T) {
 	}
 }
 
+// A run that an outage has made invalid waits less for its system.
+func TestRun_Condemned(t *testing.T) {
+	for set, short := range map[string]bool{
+		"timeouts.failover=300ms": true, "timeouts.failover=5s": false, "limits.unavailable=1s": false,
+	} {
+		virtually(t, set, func(t *testing.T) {
+			o := inMemory(t)
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+				time.AfterFunc(5*time.Second, func() { m.Break(memory.StopsServing) })
+				return m
+			})
+			s := cutLeader(t, "cluster.nodes=3", "workload.duration=30s", "workload.rate=5/s",
+				"checks=[linearizable, liveness, recovery]", set, "nemesis=[{at: 1s, for: 1s, kill: n3}]")
+			began := time.Now()
+			outcome, _ := mustRun(t.Context(), t, s, o)
+			if took := time.Since(began); !found(outcome.Result, checker.NoRecovery) || took < 2*time.Minute != short {
+				t.Errorf("after %v, the run has found %v", took, outcome.Result.Found())
+			}
+		})
+	}
+}
+
 // wantFirstNote wants the first note of a result to begin with a text, or no note if that is empty.
 func wantFirstNote(t *testing.T, r *checker.Result, begin string) {
 	t.Helper()

@@ -34,6 +34,8 @@
 //
 //   - The system had the time that docs/verdicts.md states. By default, ready: within is one
 //     minute, and 30 s for etcd and the bundled store. At least half of that time was without load.
+//     A run that a long outage has already made invalid waits a quarter of it, or as long as its
+//     longest fault has lasted.
 //   - If the machine's load is above its number of processors, the run waits longer in proportion,
 //     but at most twice as long while the nodes answer promptly, or at least give their status.
 //     Otherwise it gives up if the load is more than four times that number. The load does not
