@@ -212,6 +212,13 @@ func (r *run) record(ctx context.Context) (err error) {
 	if err := r.beginHistory(ctx); err != nil {
 		return err
 	}
+	ctx, interrupt := context.WithCancel(ctx)
+	var guard sync.WaitGroup
+	defer guard.Wait()
+	defer interrupt()
+	if r.o.Hunt.Sparing {
+		guard.Go(func() { r.guardMemory(ctx, interrupt) })
+	}
 	process, err := r.runWorkload(ctx)
 	if err != nil {
 		return err

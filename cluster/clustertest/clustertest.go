@@ -97,6 +97,7 @@ func cases() []testCase {
 		{"probe", probe},
 		{"probe of dead nodes", probeDead},
 		{"traffic", traffic},
+		{"memory", memory},
 		{"rate limit", rateLimit},
 		{"loss", harmed("loss", cluster.Impairment{Loss: 0.3})},
 		{"wrong wall clock", wrongClock},

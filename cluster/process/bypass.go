@@ -56,15 +56,21 @@ func (c *running) watchSockets(ctx context.Context) {
 	}
 }
 
-// scanSockets adds the detours that the sockets show now, and returns its processor time. With
-// onlyNew, it ends early if the nodes have opened no socket since the last scan.
-func (c *running) scanSockets(onlyNew bool) time.Duration {
+// roots returns the nodes that run, by the ids of their first processes.
+func (c *running) roots() map[int]string {
 	roots := make(map[int]string)
 	for name, n := range c.nodes {
 		if p := n.current(); p != nil && !p.gone() {
 			roots[p.pid()] = name
 		}
 	}
+	return roots
+}
+
+// scanSockets adds the detours that the sockets show now, and returns its processor time. With
+// onlyNew, it ends early if the nodes have opened no socket since the last scan.
+func (c *running) scanSockets(onlyNew bool) time.Duration {
+	roots := c.roots()
 	d := &c.detours
 	d.mu.Lock()
 	defer d.mu.Unlock()

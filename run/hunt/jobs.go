@@ -182,7 +182,8 @@ var room = func() func() float64 {
 	}
 	meter := machine.NewMeter()
 	return func() float64 {
-		if idle := meter.Idle(); machine.HalfFree() {
+		idle := meter.Idle()
+		if _, halfFree := machine.Memory(); halfFree {
 			return idle
 		}
 		return 0

@@ -26,7 +26,8 @@ type Hunt struct {
 	Answered bool
 	// Played is called when the clients and faults are over. The end of the run may take minutes.
 	Played func()
-	// Sparing makes the checks during the run take less processor time, and find anomalies later.
+	// Sparing leaves room for other runs. The checks during the run take less processor time, and
+	// find anomalies later. The run ends if a node takes much of the machine's memory.
 	Sparing bool
 	// Unreported leaves out the result and the report, for a caller that judges the files again.
 	Unreported bool

@@ -27,10 +27,11 @@ func number(text, label string, nth int) (n float64) {
 // MemoryKills returns how often the kernel has killed a process for lack of memory.
 func MemoryKills() int64 { return int64(number(proc("vmstat"), "\noom_kill ", 0)) }
 
-// HalfFree reports whether at least half of the memory is free.
-func HalfFree() bool {
+// Memory returns how many bytes of memory the machine has, and whether at least half are free.
+func Memory() (total uint64, halfFree bool) {
 	info := proc("meminfo")
-	return 2*number(info, "MemAvailable:", 0) >= number(info, "MemTotal:", 0)
+	kB := number(info, "MemTotal:", 0)
+	return uint64(kB) << 10, 2*number(info, "MemAvailable:", 0) >= kB
 }
 
 // Meter measures the processors. Each call covers the time since the one before.

@@ -37,8 +37,8 @@ func TestShare(t *testing.T) {
 
 func TestMemory(t *testing.T) {
 	fake(t, map[string]string{"vmstat": "a 1\noom_kill 3\n", "meminfo": "MemTotal:  100 kB\nMemAvailable:  49 kB\n"})
-	if MemoryKills() != 3 || HalfFree() {
-		t.Errorf("%d kills, and half of the memory is free: %t", MemoryKills(), HalfFree())
+	if total, halfFree := Memory(); MemoryKills() != 3 || halfFree || total != 100<<10 {
+		t.Errorf("%d kills, and half of %d bytes are free: %t", MemoryKills(), total, halfFree)
 	}
 }
 
