@@ -133,7 +133,7 @@ func (d *draft) onlyRecipe() []edit {
 		for _, p := range placesIn(&d.schedule[i].Steps) {
 			if step := p.step(); step.Fault != nil {
 				faults = append(faults, step)
-			} else if step.Until == nemesis.UntilRecovered && p.list == &d.schedule[i].Steps {
+			} else if step.Until == nemesis.UntilRecovered && p.list == &d.schedule[i].Steps && !reliesNext(p) {
 				if slices.Contains(faults, blamed) {
 					break
 				}
@@ -145,6 +145,18 @@ func (d *draft) onlyRecipe() []edit {
 		}
 	}
 	return nil
+}
+
+// reliesNext reports whether the next step only makes a write depend on a node, by cutting off the
+// other follower. That shows what the faults before it have done.
+func reliesNext(p place) bool {
+	if p.i+1 == len(*p.list) {
+		return false
+	}
+	next := (*p.list)[p.i+1]
+	_, cuts := next.Fault.(*nemesis.Partition)
+	return cuts && next.Names(nemesis.OneFollower) && len(next.Meanwhile) == 1 &&
+		next.Meanwhile[0].Until == nemesis.UntilWritten
 }
 
 // keep removes all faults but some, unless that leaves none or all.

@@ -223,3 +223,16 @@ func TestOnlySuspect_OneRecipe(t *testing.T) {
 		t.Errorf("the hunt first tries it %s", c.What)
 	}
 }
+
+// A cut that only demands a write shows what the kill before it has done.
+func TestOnlySuspect_Rely(t *testing.T) {
+	const back = ", {until: recovered, within: 9s}, "
+	var got []string
+	for c := range ofSteps(t, "{pause: n1, for: 1s}"+back+"{kill: n1, for: 1s}"+back+
+		"{partition: [[n1, rest], one-follower], meanwhile: [{until: written, within: 9s}]}").OnlySuspect() {
+		got = append(got, c.What)
+	}
+	if !slices.Equal(got, []string{"without pause: n1"}) {
+		t.Errorf("the hunt first tries it %q", got)
+	}
+}
