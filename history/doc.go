@@ -19,7 +19,8 @@
 // The events of one fault share an id, and have a phase:
 //
 //   - start: the nodes that it hits, its effects, and step, its place in the schedule. 2.1.3 is the
-//     third step in the first round of the second entry.
+//     third step in the first round of the second entry. After a wait for a disk call, file names
+//     the file of that call.
 //   - active: it is in place.
 //   - proof: bit says whether it had a measurable effect, and proof how that was measured. If it
 //     had none, a code may say why.

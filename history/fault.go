@@ -28,6 +28,8 @@ type Fault struct {
 	// Step is the position in the schedule, recorded at the start: "2.1.3" is the third step in the
 	// first round of the second entry.
 	Step string `json:"step,omitempty"`
+	// File is that of the disk call for which the step before has waited, or its new name in a rename.
+	File string `json:"file,omitempty"`
 
 	// Targets are the nodes that each selector chose when the fault struck: {"leader": ["n1"]}.
 	Targets map[string][]string `json:"targets,omitempty"`

@@ -72,6 +72,7 @@ func (f FaultLife) Resolved() Fault {
 	for _, e := range f.Events {
 		all.ID, all.Text = e.ID, e.Text
 		all.What, all.Step, all.Load = cmp.Or(e.What, all.What), cmp.Or(e.Step, all.Step), cmp.Or(e.Load, all.Load)
+		all.File = cmp.Or(e.File, all.File)
 		if e.Targets != nil {
 			all.Targets = e.Targets
 		}

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -76,6 +77,7 @@ func (l *lineDetector) close(context.Context) error {
 type callDetector struct {
 	*trap
 	side string // before or after
+	file string // of the call that it saw
 }
 
 func (n *Nemesis) awaitCall(ctx context.Context, m *Moment, node string) (detector, error) {
@@ -85,9 +87,9 @@ func (n *Nemesis) awaitCall(ctx context.Context, m *Moment, node string) (detect
 		return nil, err
 	}
 	if m.After != "" {
-		return &callDetector{t, "after"}, nil
+		return &callDetector{trap: t, side: "after"}, nil
 	}
-	return &callDetector{t, "before"}, nil
+	return &callDetector{trap: t, side: "before"}, nil
 }
 
 func (l *callDetector) saw(ctx context.Context) (string, error) {
@@ -95,5 +97,6 @@ func (l *callDetector) saw(ctx context.Context) (string, error) {
 	if err != nil || call == (cluster.DiskCall{}) {
 		return "", err
 	}
+	l.file = strictyaml.Mask(cmp.Or(call.To, call.File))
 	return fmt.Sprintf("%s the %s at %s", l.side, strictyaml.Mask(call.String()), l.node), nil
 }

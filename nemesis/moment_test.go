@@ -129,11 +129,15 @@ func TestRun_Moments(t *testing.T) {
 					"nemesis: [{at: 1s, sequence: ["+c.steps+"]}]")
 				part, fails := strings.CutPrefix(c.proof, "!")
 				var proofs []string
-				failed := false
+				failed, file := false, ""
 				for _, e := range rec.events {
-					if f, _ := history.FaultOf(e); f.Bit != nil {
+					f, _ := history.FaultOf(e)
+					if file += f.File; f.Bit != nil {
 						proofs, failed = append(proofs, f.Proof), failed || !*f.Bit
 					}
+				}
+				if (file == "wal") != strings.Contains(c.steps, "fsync") {
+					t.Errorf("the history names the file %q", file)
 				}
 				if failed != fails || !slices.ContainsFunc(proofs, func(p string) bool { return strings.Contains(p, part) }) {
 					t.Errorf("proofs %q, of which one failed: %t; want %q", proofs, failed, c.proof)

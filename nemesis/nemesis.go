@@ -262,6 +262,7 @@ func (l *life) aim(ctx context.Context) error {
 	defer cancel()
 	pick := l.n.picker(&l.step, l.random)
 	pick.moment = l.moment
+	file := l.moment.file() // the fault may take the call over
 	strike, err := l.step.Fault.Aim(ctx, pick)
 	if err != nil {
 		if ctx.Err() != nil {
@@ -271,6 +272,7 @@ func (l *life) aim(ctx context.Context) error {
 	}
 	l.known = knownLeaders{leader: cmp.Or(pick.leader, l.known.leader), region: cmp.Or(pick.region, l.known.region)}
 	l.strike, l.facts = strike, strike.Describe()
+	l.facts.File = file
 	if l.moment.holdsFor(strike) {
 		l.facts.What += ", " + l.moment.saw
 	}

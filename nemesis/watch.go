@@ -143,6 +143,14 @@ func (w *watch) takeTrap() *trap {
 	return w.detectors[w.node].(*callDetector).trap
 }
 
+// file returns the file of the call that has come, or "". The watch may be nil.
+func (w *watch) file() string {
+	if !w.came() || w.moment.call() == "" {
+		return ""
+	}
+	return w.detectors[w.node].(*callDetector).file
+}
+
 // came reports whether there is a watch, and its moment has come.
 func (w *watch) came() bool { return w != nil && w.saw != "" }
 

@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"cmp"
 	"math"
 	"os"
 	"slices"
@@ -8,7 +9,9 @@ import (
 
 	"schism/checker"
 	"schism/checker/judge"
+	"schism/cluster"
 	"schism/history"
+	"schism/internal/logline"
 	"schism/nemesis"
 	"schism/scenario"
 )
@@ -29,7 +32,7 @@ func Load(dir history.RunDir) (r Run, err error) {
 
 // Struck returns the scenario of a run without the faults that had not struck when an anomaly was
 // proved, or when the run ended if proof is nil. They cannot be a cause. With byName, faults of
-// `one` name the node that they struck.
+// `one` name the node that they struck. Waits for disk calls name the files that they met.
 func (r Run) Struck(proof *checker.Anomaly, byName bool) (*Candidate, error) {
 	s, suspect, err := r.struck(proof, byName)
 	if err != nil {
@@ -89,6 +92,9 @@ func (d *draft) keepStruck(h *history.History, end time.Duration, byName bool) {
 	for i := range d.schedule {
 		for k, p := range placesIn(&d.schedule[i].Steps) {
 			fault, ok := struck[nemesis.Planned{Entry: i, Step: k}.Place()]
+			if ok && p.i > 0 {
+				nameFiles((*p.list)[p.i-1].Until.Moment(), fault.File, h.Header.Nodes)
+			}
 			if !ok && p.step().Fault != nil {
 				late = append(late, p.step())
 			} else if ok && byName {
@@ -99,6 +105,18 @@ func (d *draft) keepStruck(h *history.History, end time.Duration, byName bool) {
 	d.remove(late)
 	if len(d.schedule) == 0 {
 		d.dropSchedule(min(end, h.End))
+	}
+}
+
+// nameFiles lets a wait for a call to any file wait for the kind of file that it met. In the next
+// run, an election or a compaction may come first. A later hit does not say how many calls that
+// kind has had, unless the call is as rare as a rename.
+func nameFiles(m *nemesis.Moment, file string, nodes []string) {
+	if m == nil || m.Files != "" || file == "" || file == "." {
+		return
+	}
+	if m.Hit <= 1 || cmp.Or(m.Before, m.After) == cluster.CallRename {
+		m.Files, m.Hit = logline.Glob(file, nodes...), 0
 	}
 }
 

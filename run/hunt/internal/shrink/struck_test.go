@@ -27,7 +27,7 @@ func stored(t *testing.T, schedule string, struck ...string) Run {
 		t.Fatal(err)
 	}
 	for i, p := range s.Nemesis.Faults(s.Workload.Duration)[:len(struck)] {
-		fault := history.Fault{ID: i + 1, Phase: history.FaultStart, Step: p.Place(),
+		fault := history.Fault{ID: i + 1, Phase: history.FaultStart, Step: p.Place(), File: "snap/12-345.db",
 			Targets: map[string][]string{"one": {struck[i]}}}
 		if _, err := rec.Record(history.Event{Process: history.Nemesis, Kind: history.Invoke, F: p.What.Fault.Kind(),
 			Value: history.Encode(fault)}); err != nil {
@@ -126,6 +126,25 @@ func TestStruck_Crash(t *testing.T) {
 		}
 		if got := strings.Join(causes.Faults(c.Scenario), " "); got != want {
 			t.Errorf("a crash at %v: got %q, want %q", at, got, want)
+		}
+	}
+}
+
+// A wait for a call stays with the kind of file that it met, if the hit says which call that was.
+func TestStruck_Files(t *testing.T) {
+	for moment, want := range map[string]string{
+		"{after: rename, hit: 2}":     "{after: rename, files: snap/*.db}",
+		"{before: fsync}":             "{before: fsync, files: snap/*.db}",
+		"{before: fsync, hit: 2}":     "{before: fsync, hit: 2}",
+		"{before: fsync, files: '*'}": "{before: fsync, files: '*'}",
+	} {
+		left, err := stored(t, "[{sequence: [{until: "+moment+", within: 1s}, {kill: one, for: 1s}]}]", "n2").
+			Struck(nil, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := left.Scenario.Nemesis[0].Steps[0].Until.String(); got != want {
+			t.Errorf("%s becomes %s, want %s", moment, got, want)
 		}
 	}
 }
