@@ -22,7 +22,7 @@
 //     without any. An outage in such a run has the same cause.
 //   - Until its needs are known, a finding gets the runs that show its first anomaly, and share a
 //     fault with its scenario, unless that only raises the load. They move on when it turns out to
-//     need what they lack.
+//     need what they lack. Outages with and without large values stay apart until then.
 //   - A finding that needs a kill gets runs with a power loss or a disk error only after one of
 //     them has shrunk to that kill. Likewise, one that needs no fault gets runs with faults only
 //     after one has shrunk to it, and the same again for those two.
@@ -149,7 +149,7 @@ func (fs Findings) Cause(anomaly string, in *Sighting) int {
 		explains := f.Explains(anomaly, in.LastWords, in.Until(anomaly)) && f.mayClaim(anomaly, in) &&
 			!fs.mayHide(f, anomaly, in)
 		explains = explains || fs.resembles(f, anomaly, in) || fs.SameResend(f, anomaly, in)
-		explains = explains && !fs.stuckOtherwise(f, anomaly, in)
+		explains = explains && !fs.stuckOtherwise(f, anomaly, in) && !fs.otherValues(f, anomaly, in)
 		if explains && (best < 0 || slices.Compare(rank(f), rank(fs.All[best])) > 0) {
 			best = i
 		}
@@ -165,6 +165,17 @@ func (fs Findings) stuckOtherwise(f Finding, anomaly string, in *Sighting) bool 
 	}
 	first := fs.Seen(f.Runs[0])
 	return first != nil && len(first.Repeats)+len(in.Repeats) > 0 && !Overlap(first.Repeats, in.Repeats)
+}
+
+// otherValues reports whether a finding with unknown needs is an outage with large values and a run
+// has one without them, or the other way round. The first is mostly a full window or frame, and the
+// second an election.
+func (fs Findings) otherValues(f Finding, anomaly string, in *Sighting) bool {
+	if anomaly != checker.Unavailable || f.known() || len(f.Runs) == 0 {
+		return false
+	}
+	first := fs.Seen(f.Runs[0])
+	return first != nil && first.LongOutage != in.LongOutage
 }
 
 // mayHide reports whether a run has a harsher fault than the finding needs, and no run with that

@@ -149,3 +149,18 @@ func TestFits_OnlyLoad(t *testing.T) {
 		}
 	}
 }
+
+// A full window and a stuck election may need the same faults.
+func TestCause_LargeValues(t *testing.T) {
+	outage, has := []string{"unavailable"}, []string{"kill", "partition"}
+	small, large := &Sighting{Anomalies: outage, Has: has}, &Sighting{Anomalies: outage, Has: has, LongOutage: true}
+	fs := Findings{All: []Finding{{Anomalies: outage, Has: has, Runs: []int{1}}},
+		Seen: func(int) *Sighting { return small }}
+	if fs.Cause(outage[0], small) != 0 || fs.Cause(outage[0], large) >= 0 {
+		t.Error("a new finding must explain only the outage with its own values")
+	}
+	fs.All[0].Stage, fs.All[0].Shows, fs.All[0].Needs = 1, outage, has
+	if fs.Cause(outage[0], large) != 0 {
+		t.Error("a finding that is known to need no large values must explain both")
+	}
+}
