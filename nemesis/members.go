@@ -38,7 +38,7 @@ func has[F Fault](s Schedule) (found bool) {
 // Aim chooses the nodes.
 func (c *Change) Aim(ctx context.Context, pick *Picker) (Strike, error) {
 	chosen, err := pick.victims(ctx, c.Nodes)
-	return &changeMembers{victims: chosen, kind: c.kind, leaders: pick.leaders}, err
+	return &changeMembers{victims: chosen, kind: c.kind, leaders: pick.leaders, nests: pick.nests}, err
 }
 
 // changeMembers is the strike of Change.
@@ -47,6 +47,7 @@ type changeMembers struct {
 	outcome
 	kind    string
 	leaders Leadership
+	nests   bool // it has steps inside, whose faults it may meet
 }
 
 func (c *changeMembers) Describe() history.Fault {
@@ -75,6 +76,9 @@ func (c *changeMembers) work(ctx context.Context, e *Env) {
 			m := &mover{Env: e, leaders: c.leaders, node: node, limit: limit + 2*e.Startup}
 			seen, err := m.demand(ctx, adds)
 			if err == nil {
+				if c.nests || e.busy.since(began) {
+					e.Roster.update(node, func(s *seat) { s.doubted = true })
+				}
 				c.seen = append(c.seen, seen)
 				continue
 			}
@@ -116,7 +120,7 @@ func (e *Env) admitLate(ctx context.Context) (err error) {
 			if s := e.Roster.seat(node); slices.Contains(held, node) || s.standing != joining || s.added != added {
 				return nil // another step has taken the node over
 			}
-			e.Roster.update(node, func(s *seat) { s.declined = true }) // a step may ask for it again
+			e.Roster.update(node, func(s *seat) { s.doubted = true })
 			return e.stand(node, member)
 		}))
 	}

@@ -78,7 +78,7 @@ func (m *mover) move(ctx context.Context, adds bool) (seen string, err error) {
 	}
 	s, what := m.Roster.seat(m.node), map[bool]string{true: "a", false: "no"}[adds]
 	switch done := adds == (s.standing == member); {
-	case done && s.declined:
+	case done && s.doubted:
 		return fmt.Sprintf("%s is still %s member", m.node, what), nil
 	case done:
 		return "", fmt.Errorf("%s is %s member already", m.node, what)
@@ -159,7 +159,7 @@ func (m *mover) why(seen string) string {
 // conclude records a change that is proved. A new member gets time to catch up, because the next
 // step may remove the node that it needs for that.
 func (m *mover) conclude(ctx context.Context, adds bool) error {
-	m.Roster.update(m.node, func(s *seat) { s.declined = false })
+	m.Roster.update(m.node, func(s *seat) { s.doubted = false })
 	if !adds {
 		return m.stand(m.node, removed)
 	}
@@ -172,7 +172,7 @@ func (m *mover) conclude(ctx context.Context, adds bool) error {
 
 // withdraw records that a change will not happen.
 func (m *mover) withdraw(ctx context.Context, adds bool) error {
-	m.Roster.update(m.node, func(s *seat) { s.declined = true })
+	m.Roster.update(m.node, func(s *seat) { s.doubted = true })
 	if !adds {
 		return m.stand(m.node, member)
 	}

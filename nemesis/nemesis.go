@@ -261,7 +261,7 @@ func (l *life) aim(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, aimBound)
 	defer cancel()
 	pick := l.n.picker(&l.step, l.random)
-	pick.moment = l.moment
+	pick.moment, pick.nests = l.moment, l.meanwhile != nil
 	file := l.moment.file() // the fault may take the call over
 	strike, err := l.step.Fault.Aim(ctx, pick)
 	if err != nil {

@@ -40,7 +40,7 @@ type seat struct {
 	accepted bool   // it is joining or leaving, and the system has agreed
 	answer   string // the system's reply to that request
 	added    int    // how often it got an empty disk
-	declined bool   // its last change did not happen within its step
+	doubted  bool   // its last change was refused or disturbed, so a step may ask for it again
 	// startsBefore is how often faults had started any node when its removal was last requested.
 	startsBefore int64
 }

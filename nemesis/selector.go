@@ -212,6 +212,7 @@ type Picker struct {
 	again     []string     // the nodes of the step that the current selector names
 	taken     map[string]bool
 	targets   map[string][]string
+	nests     bool // the step has a meanwhile
 }
 
 // NewPicker returns a picker. With the same leader and an equal random source it makes the same

@@ -12,7 +12,7 @@ import (
 type changer struct {
 	*episode
 	members, spares int
-	doubtful        int    // members that a failure may have kept from joining
+	doubtful        int    // members that an overlap may have kept from joining
 	gone            steps  // whose nodes are removed
 	upgrade         string // the one of this run; empty: there is none
 	upgraded        int    // 0: no node is, 1: some are, 2: all are
@@ -149,6 +149,21 @@ func (c *changer) among(change step) steps {
 	if !ok || c.chance(10) {
 		return during(change)
 	}
+	return join(c.disturbed(change, kind, victim), c.completion(change))
+}
+
+// completion asks for a change of the members again. While that has no outcome, no outage counts,
+// and later changes could leave too few members.
+func (c *changer) completion(change step) steps {
+	kind := map[string]string{"add": "add", "replace": "add", "remove": "remove"}[change.Fault.Kind()]
+	if kind == "" {
+		return nil
+	}
+	return join(c.untilWritten(), during(c.strike("%s: %s", kind, nodesOf(change))))
+}
+
+// disturbed is among for a failure of this kind and victim.
+func (c *changer) disturbed(change step, kind string, victim nemesis.Selector) steps {
 	if c.elects && c.can("transfer", "delay") && change.Fault.Kind() != "upgrade" && c.chance(20) {
 		// On slow links the change is not committed yet. Its node may be the next leader.
 		slow := c.strike("delay: {by: %v, links: all->all}", c.lag(unnoticed/2))
@@ -159,9 +174,6 @@ func (c *changer) among(change step) steps {
 		return during(slow, during(change, c.wait(0, unnoticed/2, unnoticed), during(c.strike("transfer: %s", heir))))
 	}
 	inside := c.survivesLoss() && c.chance(35)
-	if joins := change.Fault.Kind(); inside && (joins == "add" || joins == "replace") {
-		c.doubtful++
-	}
 	switch {
 	case inside && c.chance(60): // the node may learn of the change only from a snapshot
 		return during(c.fault(isolating(kind), c.follower()), during(change), c.manyMissed(),
@@ -196,6 +208,6 @@ func (c *changer) betweenStages(change, failure step) steps {
 	case kind == "add" && c.elects && c.can("partition") && c.chance(30):
 		interruption = lasting(c.strike("partition: [[leader, %s], rest]", nodesOf(change)), c.beats(2*failover))
 	}
-	slow := c.strike("delay: {by: %v, links: all->all}", lag)
+	slow := c.strike("delay: {by: %v, links: %s<->rest}", lag, c.leaderOr(nemesis.One, 100)) // also to a new node
 	return during(slow, during(change, wait(lag*pick(c.random, hops...)), interruption))
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/nemesis"
 	"schism/run/internal/census"
@@ -56,7 +57,8 @@ func TestChanges_TwoMembers(t *testing.T) {
 	s := surveyOf(t, Base{Text: []byte(store), Set: []string{"cluster.nodes=3"}, Without: []string{"add", "replace"}})
 	for n := 1; n <= 10; n++ {
 		text, _ := byRecipe(t, s, "changes", Lessons{}, n).Encode()
-		if strings.Count(string(text), "remove:") != 1 || strings.Contains(string(text), "leader changed") {
+		removals := strings.Count(string(text), "remove:") - strings.Count(string(text), "remove: nodes of")
+		if removals != 1 || strings.Contains(string(text), "leader changed") {
 			t.Fatalf("want one removal, and no wait for another leader:\n%s", text)
 		}
 	}
@@ -66,5 +68,27 @@ func TestChanges_TwoMembers(t *testing.T) {
 func TestProvokers_Changes(t *testing.T) {
 	if got := Provokers([]census.Cause{{Fault: "remove: one"}}); len(got) != 1 || got[0].Fault != "" {
 		t.Errorf("a run would repeat %v", got)
+	}
+}
+
+// On slow links, failures meet a change after various numbers of hops. The change is then completed.
+func TestChanges_BetweenStages(t *testing.T) {
+	s, gaps := surveyed(t, store, "cluster.spares=1"), make(map[time.Duration]bool)
+	for n := 1; n <= 15; n++ {
+		all := byRecipe(t, s, "changes", Lessons{}, n).Nemesis[0].Steps
+		for i, slow := range all {
+			if !strings.Contains(slow.String(), "<->rest") || len(slow.Meanwhile) != 1 {
+				continue
+			}
+			if change := slow.Meanwhile[0]; kindOf(change).Form.Class == nemesis.Changes && kindOf(slow).Name == "delay" {
+				gaps[change.Meanwhile[0].For] = true
+				if next := all[i+2]; !next.Names(nodesOf(change)) {
+					t.Errorf("after %s comes %s", change, next)
+				}
+			}
+		}
+	}
+	if len(gaps) < 4 {
+		t.Errorf("failures come only after %v", gaps)
 	}
 }

@@ -18,8 +18,9 @@ func (w *writer) limitStrains(list steps) {
 			return
 		}
 		limit := (2*(w.estimate(s.Meanwhile)+w.lessons.Startup) + max(5*time.Second, 5*w.beatOfCuts())).Round(time.Second)
+		ended := false
 		each(s.Meanwhile, func(inner *step) {
-			if needsService(*inner) {
+			if ended = ended || inner.End == s.Name && s.Name != ""; needsService(*inner) && !ended {
 				// The check allows twice the length of a fault for the nodes to try each other again.
 				s.AtMost, inner.For = limit, max(inner.For, limit+max(w.patience(), limit*5/2))
 			}
