@@ -28,6 +28,7 @@ const noVerdict = "without a verdict"
 const (
 	stoppedServing = "the system stopped serving"
 	waitedInVain   = "a step waited in vain"
+	changeInVain   = "a change of the members had no outcome"
 )
 
 // doubtOfWaits names a run in which the system kept a step waiting, although no check could blame
@@ -36,7 +37,7 @@ func (s *State) doubtOfWaits() string {
 	if wasted, all := s.wastedRuns(); 3*wasted > all {
 		return ""
 	}
-	for _, cause := range []string{stoppedServing, waitedInVain} {
+	for _, cause := range []string{stoppedServing, waitedInVain, changeInVain} {
 		if w := s.Wasted[cause]; w.Runs > 0 {
 			return fmt.Sprintf("In %s, %s. That may hide a bug: read runs/%d/schism.log and the logs of its nodes.",
 				checker.ShowCount(w.Runs, "vacuous run"), cause, w.Example)
@@ -87,6 +88,9 @@ func explainWaste(s *scenario.Scenario, r *checker.Result, failure error) (cause
 	case waitsInVain(r):
 		return waitedInVain, why, "Name the time-outs of the system under timeouts, check the leader command, " +
 			"or lower --jobs."
+	case slices.Contains([]string{"add", "remove", "replace"}, culprit):
+		return changeInVain, why, "Try the change in a run without other faults. If it works there, the system may " +
+			"be stuck in an earlier change."
 	case culprit != "":
 		return "the fault " + culprit + " did not work", why, "Run `schism doctor`, or add --without " + culprit + "."
 	}

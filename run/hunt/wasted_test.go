@@ -12,6 +12,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/nemesis"
 	"schism/scenario"
 )
 
@@ -70,6 +71,19 @@ func TestHunt_TestedLittle(t *testing.T) {
 			if exists(h.runDir(n)) != kept {
 				t.Errorf("run %d is kept: %t", n, !kept)
 			}
+		}
+	}
+}
+
+// A system that never completes a change may be stuck in an earlier one.
+func TestDoubtOfWaits_Change(t *testing.T) {
+	s := &scenario.Scenario{Nemesis: nemesis.Schedule{{Steps: make([]nemesis.Step, 1)}}}
+	for fault, named := range map[string]bool{"add": true, "kill": false} {
+		s.Nemesis[0].Steps[0].Fault, _ = nemesis.ParseFault(fault + ": one")
+		state := &State{Verdicts: map[string]int{"valid": 9, "vacuous": 1}}
+		state.noteWaste(7, s, &checker.Result{Verdict: checker.Vacuous, Worth: []checker.Worth{{Fault: fault}}}, nil)
+		if got := state.doubtOfWaits(); strings.Contains(got, "had no outcome. That may hide a bug: read runs/7") != named {
+			t.Errorf("after %s, the doubt is %q", fault, got)
 		}
 	}
 }
