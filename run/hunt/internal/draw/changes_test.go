@@ -71,7 +71,7 @@ func TestProvokers_Changes(t *testing.T) {
 	}
 }
 
-// On slow links, failures meet a change after various numbers of hops. The change is then completed.
+// On slow links, failures meet a change after various numbers of hops. A step then completes it.
 func TestChanges_BetweenStages(t *testing.T) {
 	s, gaps := surveyed(t, store, "cluster.spares=1"), make(map[time.Duration]bool)
 	for n := 1; n <= 15; n++ {

@@ -1,14 +1,15 @@
 package draw
 
 import (
+	"cmp"
 	"time"
 
 	"schism/nemesis"
 )
 
-// limitStrains ends each strain under which the system keeps a step waiting, and lets that step wait
-// longer. No check blames a system for an outage under slow links or disks, so an election that is
-// stuck for good would only make the run vacuous.
+// limitStrains ends each strain under which the system keeps a step waiting, and lets that step
+// wait longer. No check blames a system for an outage under slow links or disks, so an election
+// that is stuck for good would only make the run vacuous.
 func (w *writer) limitStrains(list steps) {
 	if w.base.LivenessLimits().Outage == 0 {
 		return
@@ -17,7 +18,8 @@ func (w *writer) limitStrains(list steps) {
 		if !w.excusesOutage(*s) {
 			return
 		}
-		limit := (2*(w.estimate(s.Meanwhile)+w.lessons.Startup) + max(5*time.Second, 5*w.beatOfCuts())).Round(time.Second)
+		ample := 2*(w.estimate(s.Meanwhile)+w.lessons.Startup) + max(5*time.Second, 5*w.beatOfCuts())
+		limit := cmp.Or(s.AtMost, ample.Round(time.Second)) // a recipe may have its own
 		ended := false
 		each(s.Meanwhile, func(inner *step) {
 			if ended = ended || inner.End == s.Name && s.Name != ""; needsService(*inner) && !ended {
