@@ -128,7 +128,7 @@ func (r *run) end(ctx context.Context, last *final.Reader) health.End {
 	return health.End{
 		Reads: last.Reads, ReadRest: last.ReadRest,
 		Always: wanted && r.demandsRecovery(), IfUnknown: wanted && !others,
-		Condemned: sync.OnceValue(func() bool {
+		HadOutage: sync.OnceValue(func() bool {
 			was, _ := r.unavailable(ctx)
 			return was && !others
 		}),

@@ -297,7 +297,7 @@ func TestRun_LongOutage(t *testing.T) {
 }
 
 // A run that an outage has made invalid waits less for its system.
-func TestRun_Condemned(t *testing.T) {
+func TestRun_WaitAfterOutage(t *testing.T) {
 	for set, short := range map[string]bool{
 		"timeouts.failover=300ms": true, "timeouts.failover=5s": false, "limits.unavailable=1s": false,
 	} {

@@ -29,9 +29,9 @@ type End struct {
 	// IfUnknown say when it waits for all nodes, and for writes: in each run, or in one whose last
 	// reads have failed.
 	Always, IfUnknown bool
-	// Condemned reports whether the run is invalid anyway, because of a long outage. The rest of the
+	// HadOutage reports whether the run is invalid anyway, because of a long outage. The rest of the
 	// wait then only names the anomaly, and is shorter.
-	Condemned func() bool
+	HadOutage func() bool
 	// MayPause lets it pause nodes, so that writes depend on the others.
 	MayPause bool
 	Failover time.Duration // how long the system needs to replace its leader; 0: unknown
@@ -168,7 +168,7 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 			left := time.Duration(float64(limit-had)/share) + time.Millisecond
 			wait.For(ctx, min(max(recoveryPoll, waited/4), left)) // each round may start many client programs
 			count()
-			p.last = had >= limit || had >= max(limit/4, p.longest) && p.Condemned()
+			p.last = had >= limit || had >= max(limit/4, p.longest) && p.HadOutage()
 			continue
 		}
 		return outcome{failures, waited.Round(time.Second), doubt}
