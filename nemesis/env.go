@@ -57,6 +57,9 @@ type Env struct {
 	// Written reports whether the system has served a write that was sent after the last fault began
 	// or ended; nil: no condition asks for that.
 	Written func() bool
+	// NextWrite returns a function that reports whether the system has served a write that was sent
+	// after this call. It may be nil.
+	NextWrite func() (served func() bool)
 	// Stalled reports whether it has served writes before that, but none since; nil: it never stalls.
 	Stalled func() bool
 	// SoleWriter returns the node that alone accepts writes, or "". It may be nil.

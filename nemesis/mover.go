@@ -116,7 +116,7 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 		}
 		var proved bool
 		proved, seen = m.listed(ctx, adds)
-		if proved && (!adds || m.knowsItself(ctx, &seen)) {
+		if proved && (!adds || m.knowsItself(ctx, &seen)) && m.committed(ctx, adds, began, &seen) {
 			return seen, m.conclude(run, adds)
 		}
 		clock.Sleep(ctx, pause)
@@ -134,6 +134,24 @@ func (m *mover) persist(run context.Context) (seen string, err error) {
 		err = m.withdraw(run, adds)
 	}
 	return "", errors.Join(fmt.Errorf("no %s: %w", what, m.refusal), err)
+}
+
+// committed reports whether a change is final that the lists show. A list may show it before its
+// commit, and a fault may then bring a leader that lacks it. So unless the system has promised the
+// change, a later write must succeed, and the lists must still show it.
+func (m *mover) committed(ctx context.Context, adds bool, began time.Time, seen *string) bool {
+	promised := m.Roster.seat(m.node).accepted && !m.onlyBegins() && !(adds && m.joinsByItself())
+	if promised || m.NextWrite == nil || !m.busy.since(began) {
+		return true
+	}
+	for served := m.NextWrite(); !served(); clock.Sleep(ctx, conditionPoll) {
+		if ctx.Err() != nil {
+			*seen += ", but no write has succeeded since"
+			return false
+		}
+	}
+	still, _ := m.listed(ctx, adds)
+	return still
 }
 
 // inVain reports whether the fault around the step keeps its proof from coming. That fault waits

@@ -88,6 +88,8 @@ func TestRun_Members(t *testing.T) {
 		"one list proves none of two removals": {
 			"{cut: all->all, at-once: true, meanwhile: [{remove: n3, meanwhile: [{wait: 50ms}, {remove: n2}]}]}",
 			defect("lists-early"), checker.Valid, "the removal of n3 has no outcome", "n1"},
+		"lists show a removal before its commit": {"{cut: n2<->n3, meanwhile: [{remove: n3}]}",
+			defect("takes-back"), checker.Valid, "2 of 2 other members no longer list n3", "n1 n2"},
 		"one node keeps it": {abandoned + ", {until: recovered, within: 5s}", defect("keeps-removal"),
 			checker.Invalid, "after the last fault, n1 lists the members n1, n2, but n2 lists n1, n2, n3", "n1 n2"},
 		"a node joins late, and leads": {"{partition: [n4, rest], meanwhile: [{add: n4}]}, {wait: 1s}, {transfer: n4}, " +

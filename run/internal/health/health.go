@@ -40,7 +40,7 @@ type Monitor struct {
 // Serve lets the faults of an Env wait for the system.
 func (m *Monitor) Serve(e *nemesis.Env) {
 	e.Health, e.Ready, e.Recovered = m, m.awaitNode, m.recovered
-	e.Written, e.Stalled, e.SoleWriter = m.written, m.stalled, m.SoleWriter
+	e.Written, e.NextWrite, e.Stalled, e.SoleWriter = m.written, m.nextWrite, m.stalled, m.SoleWriter
 }
 
 // Patience is the time after which a correct system is back. It is twice the longest fault or more,

@@ -41,6 +41,7 @@ type Service struct {
 	fault   time.Duration         // time of the last event of a fault
 	changed time.Duration         // the same, without steps that did not strike
 	latest  time.Duration         // time of the last event of a client
+	newest  time.Duration         // when the newest write was sent that has succeeded
 	active  map[int]time.Duration // when each fault struck, by its ID
 	longest time.Duration         // how long the longest fault lasted
 	harmed  bool                  // a fault may have left damage behind
@@ -115,7 +116,7 @@ func (s *Service) Note(e history.Event) {
 	}
 	of.last[e.Node] = e.At()
 	if k == writes {
-		s.stored[call.Key] = true
+		s.stored[call.Key], s.newest = true, max(s.newest, call.At())
 	}
 	if n := len(of.early); !s.faulted && n < mostEarly && (n == 0 || of.early[n-1] != e.Node) {
 		of.early = append(of.early, e.Node)
@@ -240,6 +241,19 @@ func (s *Service) NoteLastRead(node string, ok bool) {
 // written reports whether the system has served a write that was sent after the last fault began or
 // ended.
 func (s *Service) written() bool { return len(s.Fastest()) > 0 }
+
+// nextWrite returns a function that reports whether a write has succeeded that was sent after this
+// call. It is always true if no write has ever succeeded: the clients may only read.
+func (s *Service) nextWrite() (served func() bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := s.latest
+	return func() bool {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.newest > now || s.newest == 0
+	}
+}
 
 // EverWritten reports whether any write has succeeded.
 func (s *Service) EverWritten() bool {

@@ -29,13 +29,15 @@ type Cluster struct {
 	nodes   map[string]*node
 	members []string
 	dropped bool // a change of the members
-	cut     []cluster.Link
-	log     []entry   // what is committed
-	term    uint64    // of the last election
-	leader  string    // empty: no node leads a majority
-	vacant  time.Time // when the election began
-	copied  bool      // a leader has stayed for copyTime
-	broken  broken
+	// committed are the members that the next write brings back; nil: they stay.
+	committed []string
+	cut       []cluster.Link
+	log       []entry   // what is committed
+	term      uint64    // of the last election
+	leader    string    // empty: no node leads a majority
+	vacant    time.Time // when the election began
+	copied    bool      // a leader has stayed for copyTime
+	broken    broken
 }
 
 // clusters has each running Cluster by its address. Clients find it there, even if a run has

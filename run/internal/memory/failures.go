@@ -150,6 +150,9 @@ func (c *Cluster) commit(op workload.Op) workload.Answer {
 	leader := c.nodes[c.leader]
 	a, writes := c.try(leader.data, op)
 	c.log = append(c.log, writes...)
+	if len(writes) > 0 && c.committed != nil {
+		c.members, c.committed = c.committed, nil
+	}
 	c.apply(leader)
 	return a
 }

@@ -71,7 +71,12 @@ func (members) Remove(ctx context.Context, at cluster.Node, name string) error {
 		if c.has(deposedRefuses) && c.nodes[c.leader].deposed {
 			return fmt.Errorf("%w: another change is under way", nemesis.ErrDeclined)
 		}
+		before := c.members
 		c.members = slices.DeleteFunc(slices.Clone(c.members), func(n string) bool { return n == name })
+		if c.has(takesBack) && !c.dropped {
+			c.dropped, c.committed = true, before
+			return errors.New("no answer")
+		}
 		return nil
 	})
 }

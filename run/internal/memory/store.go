@@ -39,6 +39,7 @@ const (
 
 	declines       = "declines"        // no defect: it refuses all changes of its members
 	beginsChanges  = "begins-changes"  // no defect: it says that it only begins them, and drops the first
+	takesBack      = "takes-back"      // no defect: all list a removal that the next write replaces
 	listsEarly     = "lists-early"     // no defect: a leader lists one removal before it is committed
 	deposedRefuses = "deposed-refuses" // a leader that was once deposed refuses all removals
 	ignoresChanges = "ignores-changes" // it accepts them, and does nothing
@@ -56,7 +57,7 @@ var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, depose
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts,
-	idleReads, listsEarly, deposedRefuses}
+	idleReads, takesBack, listsEarly, deposedRefuses}
 
 const (
 	// Latency is how long a node takes to answer.
