@@ -60,7 +60,7 @@ func (f *Finding) narrow(made Attempt) {
 func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	changes := now.SmallerSettings(e.Free)
 	if f.Stage == shrinkingFaults {
-		changes = now.FewerFaults(e.Free)
+		changes = now.FewerFaults(e.Free, e.needless(f))
 	}
 	for c := range changes {
 		if !slices.ContainsFunc(f.Rejected, attemptOf(c).includes) {
@@ -88,6 +88,16 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 		return e.split(ctx, f, has)
 	}
 	return nil
+}
+
+// needless returns the faults of a finding's scenario that some of its runs have lacked.
+func (e *examiner) needless(f *Finding) (faults []string) {
+	e.locked(func() {
+		if common := e.state.causes().LikelyNeeds(slices.Index(e.state.Findings, f)); len(common) > 0 {
+			faults = besides(causes.OfFaults(causes.Essential(f.Has)), common)
+		}
+	})
+	return faults
 }
 
 // endStage ends a stage of shrinking, after which the scenario has these traits. A slow finding

@@ -13,12 +13,12 @@ import (
 )
 
 // FewerFaults returns changes that remove faults, the boldest first: all episodes but the suspect,
-// halves of the episodes, and then single faults. Few anomalies need no fault at all, so that is
-// tried late, when its runs are short and may count for the control. The features of the workload
-// for which free is true come last.
-func (c *Candidate) FewerFaults(free func(path string) bool) iter.Seq[Change] {
+// the faults whose effects seem needless, halves of the episodes, and then single faults. Few
+// anomalies need no fault at all, so that is tried late, when its runs are short and may count for
+// the control. The features of the workload for which free is true come last.
+func (c *Candidate) FewerFaults(free func(path string) bool, needless []string) iter.Seq[Change] {
 	return c.changes(func(d *draft) []edit {
-		edits := slices.Concat(d.onlyRecipe(), d.onlyEpisode())
+		edits := slices.Concat(d.onlyRecipe(), d.onlyEpisode(), d.withoutEffects(needless))
 		for _, some := range halves(d.episodes())[1:] {
 			edits = append(edits, d.without(slices.Concat(some...)...))
 		}
@@ -52,11 +52,13 @@ func (c *Candidate) Blamed() nemesis.Step {
 
 // Without returns the change that removes all faults with one of these effects, if others remain.
 func (c *Candidate) Without(effects []string) iter.Seq[Change] {
-	return c.changes(func(d *draft) []edit {
-		return d.keep(slices.DeleteFunc(slices.Concat(d.episodes()...), func(step *nemesis.Step) bool {
-			return causes.Overlap(causes.Effects(step.Fault.Kind()), effects)
-		}))
-	})
+	return c.changes(func(d *draft) []edit { return d.withoutEffects(effects) })
+}
+
+func (d *draft) withoutEffects(effects []string) []edit {
+	return d.keep(slices.DeleteFunc(slices.Concat(d.episodes()...), func(step *nemesis.Step) bool {
+		return causes.Overlap(causes.Effects(step.Fault.Kind()), effects)
+	}))
 }
 
 // Controls returns the changes that may remove the cause of an anomaly: one fault, all of them, or

@@ -34,7 +34,7 @@ nemesis:
       - {wait: 3s}
 `)
 	var got []string
-	for c := range now.FewerFaults(never) {
+	for c := range now.FewerFaults(never, nil) {
 		var left []string
 		for _, p := range c.Scenario.Nemesis.Plan(1, c.Scenario.Workload.Duration) {
 			step, _, _ := strings.Cut(p.What.String(), ",")
@@ -73,7 +73,7 @@ nemesis:
           - {pause: nodes of m, for: 1s}
 `)
 	var got []string
-	for c := range now.FewerFaults(never) {
+	for c := range now.FewerFaults(never, nil) {
 		var left []string
 		c.Scenario.Nemesis.Each(func(step *nemesis.Step) { left = append(left, step.String()) })
 		got = append(got, strings.Join(left, "; "))
@@ -140,7 +140,7 @@ func TestDropIdleSteps(t *testing.T) {
 func TestFewerFaults_Names(t *testing.T) {
 	now := ofSteps(t, "{power-loss: n1, name: a-1, for: 1s}, {power-loss: n1, name: a-11, for: 1s}")
 	var got []string
-	for c := range now.FewerFaults(never) {
+	for c := range now.FewerFaults(never, nil) {
 		got = append(got, fmt.Sprint(c.Scenario.Nemesis))
 	}
 	want := []string{"[at 1s power-loss: n1, name: a-11, for 1s]", "[]",
@@ -162,7 +162,7 @@ func TestFewerFaults_AnyStep(t *testing.T) {
 	walk = func(now *Candidate, more int) {
 		for range now.SmallerSettings(always) {
 		}
-		changes := slices.Collect(now.FewerFaults(never))
+		changes := slices.Collect(now.FewerFaults(never, nil))
 		if n := len(causes.Faults(now.Scenario)); n > 1 && len(changes) < 2 {
 			t.Errorf("no fault can go from\n%s", now.Text)
 		}
@@ -235,4 +235,32 @@ func TestOnlySuspect_Rely(t *testing.T) {
 	if !slices.Equal(got, []string{"without pause: n1"}) {
 		t.Errorf("the hunt first tries it %q", got)
 	}
+}
+
+// The faults that other runs have lacked go in one step, and the reads that chose the nodes for an
+// earlier round go with its faults.
+func TestFewerFaults_Needless(t *testing.T) {
+	now := read(t, `
+name: found
+workload: {duration: 1m}
+nemesis:
+  - sequence:
+      - {until: written, within: 1s}
+      - ask: {f: read, key: x, at: leader, name: first}
+      - {pause: nodes of first, for: 1s}
+      - {until: recovered, within: 1s}
+      - ask: {f: read, key: x, at: leader, name: second}
+      - {until: recovered, within: 1s}
+      - partition: [nodes of second, rest]
+        meanwhile: [{pause: one, for: 1s}, {kill: nodes of second, for: 1s}]
+`)
+	for c := range now.FewerFaults(never, []string{"pause", "partition"}) {
+		if slices.Equal(causes.Faults(c.Scenario), []string{"kill"}) {
+			if text := fmt.Sprint(c.Scenario.Nemesis); strings.Contains(text, "first") || !strings.Contains(text, "read") {
+				t.Errorf("only the second read should stay:\n%s", text)
+			}
+			return
+		}
+	}
+	t.Error("no change keeps only the kill")
 }

@@ -112,7 +112,7 @@ func (d *draft) remove(faults []*nemesis.Step) {
 		})
 	}
 	for i, e := range d.schedule {
-		begin, left := firstWaits(e.Steps), remaining(e.Steps, gone)
+		begin, left := firstWaits(e.Steps), withoutIdleRounds(remaining(e.Steps, gone))
 		if len(begin) > 0 { // the cluster has nothing to recover from before the first fault
 			left = slices.Concat(begin, left[len(firstWaits(left)):])
 		}
@@ -151,6 +151,25 @@ func remaining(steps []nemesis.Step, gone []*nemesis.Step) (left []nemesis.Step)
 		}
 	}
 	return left
+}
+
+// withoutIdleRounds drops the reads and recoveries at the beginning of a sequence. Such reads have
+// chosen the nodes or opened the connections for faults that are gone.
+func withoutIdleRounds(steps []nemesis.Step) []nemesis.Step {
+	rest := steps
+	for i, step := range steps {
+		if !isPlainWait(step) && (step.Ask == nil || step.Ask.F != history.Read || namesNodes(step.Ask, steps[i:])) {
+			break
+		} else if step.Until == nemesis.UntilRecovered {
+			rest = steps[i+1:]
+		}
+	}
+	return rest
+}
+
+// namesNodes reports whether one of some steps refers to the node of an operation.
+func namesNodes(ask *nemesis.Ask, steps []nemesis.Step) bool {
+	return len((&draft{schedule: nemesis.Schedule{{Steps: steps}}}).references(ask.Name)) > 0
 }
 
 // firstWaits returns the steps at the beginning of a list that wait for the cluster.
