@@ -129,6 +129,24 @@ func (l *experience) learnDisks(s *scenario.Scenario, past *history.History, fai
 	}
 }
 
+// learnRejoins notes whether a run has added a removed node again in vain. Some systems never take
+// an identity back, and each such step would wait until its time is up.
+func (l *experience) learnRejoins(past *history.History, r *checker.Result) {
+	var removed []string
+	tried, worked := false, false
+	for _, m := range past.MemberChanges {
+		tried = tried || slices.ContainsFunc(removed, func(node string) bool { return !slices.Contains(m.Removed, node) })
+		worked = worked || slices.ContainsFunc(removed, m.Has)
+		removed = union(removed, m.Removed)
+	}
+	if tried {
+		countOne(&l.Used, draw.Rejoins)
+	}
+	if tried && !worked && r.Verdict != checker.Invalid { // an anomaly may have ended the run first
+		countOne(&l.InVain, draw.Rejoins)
+	}
+}
+
 func countOne(counts *map[string]int, name string) {
 	if *counts == nil {
 		*counts = make(map[string]int)

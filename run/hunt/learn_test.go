@@ -210,3 +210,29 @@ func TestHunt_FailoversDoNotEaseTheLoad(t *testing.T) {
 		}
 	}
 }
+
+// A system that never takes a removed node back is seldom asked to, and the hunt says so.
+func TestLearnRejoins(t *testing.T) {
+	gone := history.Members{Nodes: []string{"n1", "n2"}, Removed: []string{"n3"}}
+	joining := history.Members{Nodes: gone.Nodes, Unsure: gone.Removed}
+	back := history.Members{Nodes: []string{"n1", "n2", "n3"}}
+	for name, c := range map[string]struct {
+		changes []history.Members
+		verdict checker.Verdict
+		futile  bool
+	}{
+		"refused":            {[]history.Members{gone, joining, gone}, checker.Valid, true},
+		"taken back":         {[]history.Members{gone, joining, back}, checker.Valid, false},
+		"only removed":       {[]history.Members{gone, gone}, checker.Valid, false},
+		"a spare is refused": {[]history.Members{joining}, checker.Vacuous, false},
+		"an anomaly ends it": {[]history.Members{gone, joining}, checker.Invalid, false},
+	} {
+		var s State
+		for range 2 {
+			s.Learned.learnRejoins(&history.History{MemberChanges: c.changes}, &checker.Result{Verdict: c.verdict})
+		}
+		if says := strings.Contains(s.Doubt(), "{{.Added}}"); says != c.futile {
+			t.Errorf("%s: the doubt is %q", name, s.Doubt())
+		}
+	}
+}

@@ -105,6 +105,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 			failures = h.failures + 1
 		} else {
 			h.learn(s, r, ease)
+			h.state.Learned.learnRejoins(past, r)
 			h.state.Learned.Moments.learn(s, history.RunDir(h.runDir(n)))
 			h.state.Learned.Pace.learnLatency(past)
 		}

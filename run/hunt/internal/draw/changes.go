@@ -84,6 +84,22 @@ func (e *episode) newChanger() *changer {
 	return c
 }
 
+// rejoins reports whether steps may add a node that was a member before.
+func (w *writer) rejoins(list steps) (may bool) {
+	removed := false
+	each(list, func(s *step) {
+		switch kindOf(*s).Name {
+		case "replace":
+			may = true
+		case "remove":
+			removed = true
+		case "add":
+			may = may || removed
+		}
+	})
+	return may
+}
+
 func (c *changer) survivesLoss() bool { return c.members-c.doubtful >= FewestNodes }
 
 // next returns a change that is possible now, or a step without a fault. A cluster keeps at least

@@ -92,3 +92,21 @@ func TestChanges_BetweenStages(t *testing.T) {
 		t.Errorf("failures come only after %v", gaps)
 	}
 }
+
+// If the system takes no removed node back, the members still change.
+func TestDraw_ChangesWithoutRejoins(t *testing.T) {
+	s, seen := surveyed(t, store), make(map[string]bool)
+	for n := 1; n <= 12; n++ {
+		removed := false
+		byRecipe(t, s, "changes", Lessons{Without: []string{Rejoins}}, n).Nemesis.Each(func(step *nemesis.Step) {
+			kind := kindOf(*step).Name
+			if kind == "replace" || kind == "add" && removed {
+				t.Errorf("run %d may add a removed node: %s", n, step.Fault)
+			}
+			seen[kind], removed = true, removed || kind == "remove"
+		})
+	}
+	if !seen["add"] || !seen["remove"] {
+		t.Errorf("the runs have only %v", seen)
+	}
+}

@@ -264,6 +264,9 @@ func (w *writer) accept(sequence steps) (*scenario.Scenario, error) {
 	if schedule.OnDisk() && (len(w.diskKinds()) == 0 || w.excludes(Disks)) {
 		return nil, unfit("it needs disks that can fail")
 	}
+	if w.excludes(Rejoins) && w.rejoins(sequence) {
+		return nil, unfit("it adds a removed node again, which the system refuses")
+	}
 	s, err := w.with(schedule)
 	if err == nil {
 		err = s.LackingOn(w.Runtime)

@@ -28,8 +28,11 @@ type Lessons struct {
 // SlowStart is the time from which a new cluster costs more than the faults of a short run.
 const SlowStart = 10 * time.Second
 
-// Disks, in Lessons.Without, stands for all steps that need disks that can fail.
-const Disks = "disks"
+// In Lessons.Without, these stand for steps of several kinds.
+const (
+	Disks   = "disks"   // all that need disks that can fail
+	Rejoins = "rejoins" // all that may add a node which was a member before
+)
 
 // Leadership is what the runs of the recipe Failovers have shown.
 type Leadership struct {
