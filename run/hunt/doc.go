@@ -38,7 +38,7 @@
 //     time-outs. After eight good runs, a single bad one is not enough for that (learn.go).
 //   - Which faults and workloads test nothing. If more than a third of their runs are vacuous, only
 //     one run in 16 may still have them. The same holds for disks that can fail, if the system does
-//     not start on them.
+//     not start on them, and for adding a removed node, if the system refuses that.
 //   - With which values below vary the system gets stuck four times as often as with the others.
 //     They keep a quarter of their runs (stucksettings.go).
 //   - Which workloads are invalid at full speed. They wait until each recipe has had a turn.
@@ -58,7 +58,8 @@
 //     back at once, so the scenario may get up to ten rounds of its faults. If it stays rare, try
 //     the scenarios of up to three of its other runs.
 //     An anomaly that never comes back stays a finding, because its run proves it.
-//  2. Remove faults and features of the workload while the anomaly comes back about as often.
+//  2. Remove faults and features of the workload while the anomaly comes back about as often,
+//     first the faults that some of its runs have lacked.
 //     If the result fails only seldom, it came so far by luck, and step 1 begins once more.
 //  3. Find a control. It lacks faults, an entry of cluster.options or a feature of the workload,
 //     and has the same command, client and checks. It must be valid 5 to 30 times, because a

@@ -59,7 +59,7 @@ func TestRecipes_All(t *testing.T) {
 		s := bundled
 		if slices.Contains(r.Needs, "maintenance") {
 			s = etcd
-		} else if r.Name == "halfway" || r.Name == "strangers" || r.Name == "lone-additions" {
+		} else if slices.Contains([]string{"halfway", "strangers", "lone-additions", "half-joined"}, r.Name) {
 			s = surveyed(t, store, "cluster.nodes=3", "timeouts.failover=1s")
 		} else if r.Name == "even-halves" {
 			s = surveyed(t, store)

@@ -43,8 +43,8 @@ func (w *writer) swarm() {
 }
 
 // episodes writes episodes, with time between them in which the cluster recovers. Sometimes it is
-// the same episode again and again, because a race needs many attempts. What an episode has left on
-// a disk shows only at the next start, so some are followed by a crash.
+// the same episode again and again, because a race needs many attempts. After each, a write needs
+// its victim. What it has left on a disk shows only at the next start, so some end with a crash.
 func (w *writer) episodes() (all steps) {
 	const most = 8
 	// The other kinds of runs grow with the time-outs. Episodes would else get little of a slow
@@ -64,7 +64,7 @@ func (w *writer) episodes() (all steps) {
 		if one == nil {
 			break
 		}
-		all = join(all, one, w.recovery(1))
+		all = join(all, one, w.recovery(1), w.relyOnVictimOf(one, last))
 		if w.can("kill") && w.chance(20) {
 			e := &episode{writer: w, recipe: last.Name}
 			all = join(all, e.crash(nemesis.All), w.recovery(1))

@@ -121,6 +121,9 @@ func inGo() []*Recipe {
 			write: (*episode).compactions,
 			About: "A follower misses a compaction: by a single write, before an election, or during its own. " +
 				"It shows off-by-one errors at the start of the log, and snapshots that meet other work."},
+		{Name: "half-joined", Scope: Theme, Weight: 2, Needs: elections, write: (*episode).halfJoined,
+			About: "A new node cannot catch up, and is then cut off together with the leader or a follower. " +
+				"It shows learners that count toward a majority for reads, writes or votes."},
 		{Name: "large-values", Scope: Theme, Weight: 1, write: (*episode).largeValues, factor: unlessCapacityIsLow,
 			About: "A node misses megabytes. While it catches up, the leader dies, and later the node itself. " +
 				"It shows limits of frames and batches, and snapshots whose transfer cannot go on."},

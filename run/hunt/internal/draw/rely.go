@@ -2,9 +2,11 @@ package draw
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"schism/nemesis"
+	"schism/systems"
 )
 
 // A follower that is stuck looks healthy from outside: it names the leader, and forwards or refuses
@@ -31,6 +33,28 @@ func (e *episode) rely() steps {
 		return nil
 	}
 	return join(during(e.fault(otherFollower, same), written), e.recovery(unnoticed))
+}
+
+// relyOnVictimOf is rely for one of the nodes that an episode has struck alone. Nodes that report
+// their state need no such test: the wait for their recovery compares their positions.
+func (w *writer) relyOnVictimOf(list steps, r *Recipe) steps {
+	var victims []nemesis.Selector
+	each(list, func(s *step) {
+		if class := kindOf(*s).Form.Class; (class == nemesis.StopsNodes || class == nemesis.CutsLinks) && strikesOne(s) {
+			victims = append(victims, nodesOf(*s))
+		}
+	})
+	_, reports := w.base.Cluster.Options.(systems.State)
+	if name := w.base.Workload.Name; reports || len(victims) == 0 || name != "register" && name != "append" {
+		return nil
+	}
+	return (&episode{writer: w, recipe: r.Name, victims: pick(w.random, victims...)}).rely()
+}
+
+func strikesOne(s *step) bool {
+	chosen := filter(s.Selectors(), func(one *nemesis.Selector) bool { return *one != nemesis.Rest })
+	return len(chosen) == 1 &&
+		slices.Contains([]nemesis.Selector{nemesis.Leader, nemesis.One, nemesis.OneFollower}, *chosen[0])
 }
 
 // relyOnReturn is rely for a victim that has just come back, with the wait for its recovery. That

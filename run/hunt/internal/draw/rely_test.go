@@ -42,3 +42,29 @@ timeouts: {slowest: `+c.slowest+`}
 		}
 	}
 }
+
+// After an episode, a write needs a node that it has struck alone.
+func TestRelyOnVictimOf(t *testing.T) {
+	for fault, want := range map[string]string{
+		"partition: [leader, rest]":  "partition: [[nodes of test-1, rest], one-follower]",
+		"kill: all":                  "",
+		"cut: leader<->one-follower": "",
+	} {
+		in := surveyed(t, `
+name: store
+cluster: {system: plain-memory, nodes: 3}
+workload: {name: register}
+`)
+		d, err := in.newDraft(Lessons{Leader: Leadership{Leads: true, Failover: time.Second}}, 1, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		e, got := &episode{writer: d.writer(), recipe: "test"}, ""
+		if rely := e.relyOnVictimOf(lasting(e.strike("%s", fault), time.Second), &Recipe{Name: "test"}); rely != nil {
+			got = rely[0].Fault.String()
+		}
+		if got != want {
+			t.Errorf("after %s comes %q, want %q", fault, got, want)
+		}
+	}
+}

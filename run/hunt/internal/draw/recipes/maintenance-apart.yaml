@@ -1,11 +1,11 @@
-# A node gets an order for maintenance while it is cut off. It shows snapshots with writes that were
-# never committed.
-weight: 6
-needs: [maintenance]
+# A node gets an order for maintenance while it is cut off, and the others go on without it. It shows
+# snapshots with writes that were never committed, and a wrong log right behind a snapshot.
+weight: 8
+needs: [maintenance, elections]
 steps:
-  - partition: [$(one|$nodes), rest]
+  - partition: [$(leader|leader|one), rest]
     name: apart
     meanwhile:
       - wait: $time
-      - maintain: {task: $task, at: nodes of apart}
-      - wait: $beats(1)
+      - maintain: {at: nodes of apart}
+      - {until: written, within: $patience} # else its writes would arrive after the cut, and commit
