@@ -168,7 +168,7 @@ func (d *Disk) mount() (err error) {
 		EntryTimeout: &unchanged, AttrTimeout: &unchanged, NegativeTimeout: &unchanged,
 		NullPermissions: true,
 	}
-	files := directWrites{fusefs.NewNodeFS(&node{root.(*fusefs.LoopbackNode), d}, options)}
+	files := markedWrites{fusefs.NewNodeFS(&node{root.(*fusefs.LoopbackNode), d}, options)}
 	if d.server, err = fuse.NewServer(files, d.point, &options.MountOptions); err != nil {
 		return err
 	}

@@ -48,13 +48,6 @@ func (f *file) Write(ctx context.Context, data []byte, offset int64) (written ui
 	return written, errno
 }
 
-// isWriteback reports whether the kernel writes a mapped page back, which is no call of a program.
-// That never fails: the kernel would keep the error for the next fsync, even after the fault.
-func isWriteback(ctx context.Context) bool {
-	caller, _ := fuse.FromContext(ctx)
-	return caller == nil || caller.Pid == 0
-}
-
 // Writev hides the one of LoopbackFile, which would write past the disk.
 func (f *file) Writev(ctx context.Context, data [][]byte, offset int64) (uint32, syscall.Errno) {
 	if len(data) == 1 {
