@@ -89,7 +89,8 @@ type impairLinks struct {
 	how   cluster.Impairment
 	load  cluster.Load
 	// bites reports whether a link over which these messages arrived is as bad as it should be.
-	bites func(cluster.Arrivals) bool
+	bites  func(cluster.Arrivals) bool
+	proved bool // by the last measurement
 	// healed are the links that have carried the whole load since Undo.
 	healed []cluster.Link
 }
@@ -121,19 +122,28 @@ const beforeBound = 5 * time.Second
 
 func (s *impairLinks) Apply(ctx context.Context, e *Env) error { return e.impair(ctx, s, true) }
 
-// Bites checks that each link is as bad as it should be.
+// Bites checks that each link is as bad as it should be. Once that is proved, it leaves out the
+// links that a later fault has cut.
 func (s *impairLinks) Bites(ctx context.Context, e *Env) (bool, string, error) {
-	came, err := s.send(ctx, e, s.links)
+	links := s.links
+	if s.proved {
+		links = e.cuts.free(links)
+	}
+	if len(links) == 0 {
+		return true, "another fault has cut its links", nil
+	}
+	came, err := s.send(ctx, e, links)
 	if err != nil {
 		return false, "", err
 	}
 	bad := 0
-	for _, l := range s.links {
+	for _, l := range links {
 		if s.bites(came[l]) {
 			bad++
 		}
 	}
-	return bad == len(s.links), fmt.Sprintf("%d of %d links impaired: %s", bad, len(s.links), s.arrivedText(came)), nil
+	s.proved = bad == len(links)
+	return s.proved, fmt.Sprintf("%d of %d links impaired: %s", bad, len(links), s.arrivedText(came)), nil
 }
 
 func (s *impairLinks) Undo(ctx context.Context, e *Env) error { return e.impair(ctx, s, false) }

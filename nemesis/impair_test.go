@@ -88,6 +88,19 @@ func TestImpair_CutDoesNotWaitForDelay(t *testing.T) {
 	})
 }
 
+// A delay that ends inside a cut has still had its effect.
+func TestImpair_EndsInsideCut(t *testing.T) {
+	for _, links := range []string{"all->all", "n1->n2"} {
+		synctest.Test(t, func(t *testing.T) {
+			lives := playLossy(t, &lossy{}, "nemesis: [{at: 1s, delay: {by: 100ms, links: "+links+"}, at-most: 3s, "+
+				"meanwhile: [{partition: [n1, rest], for: 9s}]}]").lives()
+			if slices.Contains(lives[1], "proof=false") || !slices.Contains(lives[1], "healed=true") {
+				t.Errorf("%s: %v", links, lives[1])
+			}
+		})
+	}
+}
+
 func playLossy(t *testing.T, n *lossy, schedule string) *recording {
 	t.Helper()
 	n.world = newWorld()
