@@ -161,7 +161,10 @@ const afterInterrupt = 10 * time.Second
 // patience returns the context for the waits at the end of a run, which an interrupt ends.
 func (r *run) patience(ctx context.Context) (context.Context, context.CancelFunc) {
 	whole := context.WithoutCancel(ctx)
-	if _, late := r.clients.generator.(workload.Deliverer); late { // messages are lost only if they do not come for long
+	// The messages of a broker count as lost if they have not come by the end. A log needs a last
+	// read for that proof, which an interrupt prevents.
+	_, late := r.clients.generator.(workload.Deliverer)
+	if _, log := r.clients.generator.(workload.Consumer); late && !log {
 		return context.WithCancel(whole)
 	}
 	if ctx.Err() != nil {

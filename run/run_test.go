@@ -155,6 +155,21 @@ func TestInterrupt(t *testing.T) {
 	}
 }
 
+// An interrupt ends the wait for the records of a log, which then proves no loss.
+func TestInterrupt_WhileRecordsLack(t *testing.T) {
+	virtually(t, "log", func(t *testing.T) {
+		s := cutLeader(t, "cluster.options.defects=[lost-writes]", "workload={name: log, rate: 20/s, duration: 6s}",
+			"nemesis=[{at: 5s, for: 900ms, kill: all}]", "require={}")
+		ctx, interrupt := context.WithTimeout(t.Context(), 12*time.Second)
+		defer interrupt()
+		outcome, h := mustRun(ctx, t, s, inMemory(t))
+		if found := outcome.Result.Found(); h.Interrupted != "during the last reads" || h.End > 13*time.Second ||
+			slices.Contains(found, checker.LostWrite) {
+			t.Errorf("it was interrupted %q, ended at %v, and found %v", h.Interrupted, h.End, found)
+		}
+	})
+}
+
 // A runtime may claim to make a partition and not do it. The probes notice that, so the run is not
 // valid. Nor is a run with an incident, because its history does not show all faults.
 func TestRun_DefectiveRuntime(t *testing.T) {
