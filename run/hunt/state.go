@@ -58,7 +58,7 @@ type State struct {
 	// Wasted counts the runs that proved nothing, by their causes.
 	Wasted map[string]waste `json:"wasted,omitempty"`
 	// Panics are those that nodes have survived.
-	Panics []survived `json:"panics,omitempty"`
+	Panics []panicKind `json:"panics,omitempty"`
 	// Cut is the last run that the end of the hunt has cut short; 0: there is none.
 	Cut int `json:"cut,omitempty"`
 	// Seen has what each run found, by its number. Learned has what the runs showed about the

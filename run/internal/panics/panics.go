@@ -35,6 +35,9 @@ var reports = []report{
 	{" panicked at ", lazy.Regexp(`^ (panicked at .*?)(?::\n(.*))?\n`)},
 	{`Exception in thread "`, lazy.Regexp(`^Exception in thread ".*?" (.*)(?:\n\s+(at .*))?`)},
 	{"Exception in thread ", lazy.Regexp(`^.*:\nTraceback .*\n(?: .*\n)*(.*)`)},
+	// Many executors catch and log all that a task throws. These classes are mistakes in the program.
+	{"\njava.lang.", lazy.Regexp(`^\n(java\.lang\.(?:AssertionError|(?:NullPointer|ClassCast|Arithmetic|` +
+		`\w*IndexOutOfBounds)Exception)\b.*)\n\s+(at .*)`)},
 	{"Task exception was never retrieved", lazy.Regexp(`^.*\n.*\nTraceback .*\n(?: .*\n)*(.*)`)},
 	{"crasher:", lazy.Regexp(`^crasher:\s+initial call: ([^\s,]+)(?s:.*?) (?:exit|error|throw): (.{0,160})`)},
 }

@@ -30,6 +30,11 @@ func TestFind(t *testing.T) {
 		"Exception in thread \"sync\" java.lang.AssertionError\n\tat a.B.cut(B.java:3)\n": "java.lang.AssertionError " +
 			"at a.B.cut(B.java:3)",
 
+		"ERROR task failed\njava.lang.NullPointerException\n\tat a.B.cut(B.java:3)\n": "java.lang.NullPointerException " +
+			"at a.B.cut(B.java:3)",
+
+		"WARN stopping\njava.lang.InterruptedException\n\tat a.B.take(B.java:3)\n": "",
+
 		"Exception in thread Thread-1 (tick):\nTraceback (most recent call last):\n  File \"a.py\", line 1, in tick\n" +
 			"    x[3]\nKeyError: 3\n": "KeyError: 3",
 
