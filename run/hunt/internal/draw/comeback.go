@@ -1,8 +1,11 @@
 package draw
 
 import (
+	"strings"
 	"time"
 
+	"schism/cluster"
+	"schism/internal/lazy"
 	"schism/nemesis"
 )
 
@@ -70,6 +73,19 @@ func (e *episode) manyMissed() steps {
 		return absence
 	}
 	return e.atRate(e.lessons.burst(1000), absence)
+}
+
+// ofSnapshot matches the usual names of the files of a snapshot.
+var ofSnapshot = lazy.Regexp(`(?i)snap|checkpoint|ckpt|dump`)
+
+// callsOfSnapshot returns the moments before the calls that may complete a snapshot.
+func (w *writer) callsOfSnapshot() []Moment {
+	calls := filter(w.beforeEachCall(), func(m Moment) bool { return ofSnapshot().MatchString(m.Call) })
+	renames := filter(calls, func(m Moment) bool { return strings.HasPrefix(m.Call, cluster.CallRename) })
+	if len(renames) > 0 { // the other calls may belong to each start
+		return renames
+	}
+	return calls
 }
 
 // callOfCatchUp returns a call that a node may make while it catches up, or nil if the run has no

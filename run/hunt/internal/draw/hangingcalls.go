@@ -1,11 +1,8 @@
 package draw
 
 import (
-	"strings"
 	"time"
 
-	"schism/cluster"
-	"schism/internal/lazy"
 	"schism/nemesis"
 )
 
@@ -23,17 +20,10 @@ func (e *episode) hangingCalls() steps {
 	return join(e.next(nemesis.OneFollower).slowReceiver(), calls)
 }
 
-// ofSnapshot matches the usual names of the files of a snapshot.
-var ofSnapshot = lazy.Regexp(`(?i)snap|checkpoint|ckpt|dump`)
-
 // slowReceiver lets a call hang with which a follower saves the leader's snapshot. Its own
 // snapshots have the same files and are more frequent, so other waits seldom meet this call.
 func (e *episode) slowReceiver() steps {
-	calls := filter(e.beforeEachCall(), func(m Moment) bool { return ofSnapshot().MatchString(m.Call) })
-	renames := filter(calls, func(m Moment) bool { return strings.HasPrefix(m.Call, cluster.CallRename) })
-	if len(renames) > 0 { // the other calls may belong to each start
-		calls = renames
-	}
+	calls := e.callsOfSnapshot()
 	if !e.elects || len(calls) == 0 {
 		return nil
 	}

@@ -11,6 +11,7 @@ import (
 	"schism/history"
 	"schism/internal/testenv"
 	"schism/nemesis"
+	"schism/run/internal/census"
 )
 
 // A correct store passes each theme, even if it does not say who leads and only the leader serves.
@@ -193,5 +194,27 @@ client: {driver: redis}
 	}
 	if len(missing) > 0 {
 		t.Errorf("these themes have had no run: %v", missing)
+	}
+}
+
+// The node crashes at the rename of a snapshot, for which only its source has compacted its log.
+func TestHalfway_Snapshot(t *testing.T) {
+	s := surveyed(t, "name: etcd\ncluster: {system: etcd, nodes: 3}")
+	calls := someCalls()
+	calls = append(calls, Moment{Kind: census.Kind{Call: "rename snap/*.tmp", Causes: calls[0].Causes}, After: true})
+	var compacted []string
+	crashes := 0
+	byRecipe(t, s, "halfway", Lessons{Moments: calls}, 1).Nemesis.Each(func(step *nemesis.Step) {
+		if task, is := step.Fault.(*nemesis.Maintain); is {
+			compacted = append(compacted, string(task.At[0]))
+		} else if m := step.Until.Moment(); m != nil && m.After == "rename" && m.Files == "snap/*.tmp" {
+			if crashes++; len(compacted) != crashes || !slices.Contains([]string{"n1", "n2", "n3"}, compacted[crashes-1]) ||
+				compacted[crashes-1] == string(m.At[0]) {
+				t.Errorf("%v crashes after maintenance at %v", m.At, compacted)
+			}
+		}
+	})
+	if crashes != 2 {
+		t.Errorf("%d crashes wait for the snapshot", crashes)
 	}
 }
