@@ -247,11 +247,11 @@ func (s *State) doubtOfRuns() string {
 	case 3*wasted > all:
 		return strings.TrimSpace(s.undecided() + " " + s.whyWasted())
 	case s.Learned.futile(draw.Disks):
-		return "The system often did not start on disks that can fail, so the hunt has hardly tested faults of disks. " +
-			s.undecided()
+		return strings.TrimSpace("The system often did not start on disks that can fail, so the hunt has hardly tested " +
+			"faults of disks. " + s.undecided())
 	case s.Learned.futile(draw.Rejoins):
-		return "The system did not take removed nodes back, so the hunt has hardly tested that. If such a node needs " +
-			"a new identity, put {{.Added}} into it. " + s.undecided()
+		return strings.TrimSpace("The system did not take removed nodes back, so the hunt has hardly tested that. If " +
+			"such a node needs a new identity, put {{.Added}} into it. " + s.undecided())
 	case len(s.Undecided) > 0:
 		return s.undecided()
 	case len(s.Findings) == 0 && s.Verdicts[checker.Valid.String()] == 0:

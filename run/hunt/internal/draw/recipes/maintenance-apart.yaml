@@ -1,9 +1,9 @@
-# A node gets an order for maintenance while it is cut off, and the others go on without it. It shows
+# The leader does its maintenance while it is cut off, and the others go on without it. It shows
 # snapshots with writes that were never committed, and a wrong log right behind a snapshot.
 weight: 8
 needs: [maintenance, elections]
 steps:
-  - partition: [$(leader|leader|one), rest]
+  - partition: [leader, rest]
     name: apart
     meanwhile:
       - wait: $time
