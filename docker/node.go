@@ -64,15 +64,15 @@ type life struct {
 
 func (l *life) over() bool { return l == nil || wait.Over(l.done) }
 
-// stopped reports whether the node's life is over. The engine knows of an exit before the log is
-// complete, so it waits for that. The caller must hold mu.
+// stopped reports whether the node's life is over. The agent and the engine know of an exit before
+// the log is complete, so it waits for that. The caller must hold mu.
 func (n *node) stopped() bool {
 	if n.current.over() {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(n.cluster.life, answerTime+logTime)
 	defer cancel()
-	if seen, err := n.cluster.runtime.engine.ContainerInspect(ctx, n.id()); err == nil && !seen.State.Running {
+	if state, err := n.state(ctx); err == nil && state == cluster.Stopped {
 		select {
 		case <-n.current.done:
 		case <-ctx.Done():
