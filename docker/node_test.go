@@ -4,7 +4,10 @@ package docker
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"path"
@@ -13,6 +16,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/cluster/netagent"
 )
 
 // disconnected returns a running node whose engine has broken the connection over which schism
@@ -90,15 +94,46 @@ func TestExit_AfterLostConnection(t *testing.T) {
 	}
 }
 
-// The engine knows of an exit first. A step that has asked it must find the node stopped too.
+// fakeAgent answers for a node with the number of its running processes.
+func fakeAgent(n *node, processes func() int) {
+	ours, its := net.Pipe()
+	n.cluster.Attach(n.Node, ours, func(stdout, _ io.Writer) error {
+		for requests := json.NewDecoder(its); ; {
+			var req netagent.Request
+			if err := requests.Decode(&req); err != nil {
+				return err
+			}
+			if req.Do == netagent.Look {
+				answer := netagent.Message{ID: req.ID, Processes: &netagent.Processes{Running: processes()}}
+				json.NewEncoder(stdout).Encode(answer)
+			}
+		}
+	})
+}
+
+// The agent or the engine knows of an exit first. A step that has asked them must find the node
+// stopped too.
 func TestDisk_RightAfterAnExit(t *testing.T) {
-	n, running, _, _ := disconnected(t)
-	access := func() error { return n.cluster.whileStopped("n1", func(*node) error { return nil }) }
-	if access() == nil {
-		t.Error("the disk of a running node is accessible")
-	}
-	running.Store(false)
-	if err := access(); err != nil {
-		t.Error(err)
+	for _, first := range []string{"agent", "engine"} {
+		t.Run(first, func(t *testing.T) {
+			n, running, _, _ := disconnected(t)
+			var exited atomic.Bool
+			fakeAgent(n, func() int {
+				if !exited.Load() {
+					return 1
+				}
+				running.Store(false)
+				return 0
+			})
+			access := func() error { return n.cluster.whileStopped("n1", func(*node) error { return nil }) }
+			if access() == nil {
+				t.Error("the disk of a running node is accessible")
+			}
+			exited.Store(true)
+			running.Store(first == "agent")
+			if err := access(); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }
