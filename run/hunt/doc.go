@@ -59,7 +59,8 @@
 //     the scenarios of up to three of its other runs.
 //     An anomaly that never comes back stays a finding, because its run proves it.
 //  2. Remove faults and features of the workload while the anomaly comes back about as often,
-//     first the faults that some of its runs have lacked.
+//     first the faults that some of its runs have lacked. A run ends if it waits far longer for
+//     the system than those with the anomaly did.
 //     If the result fails only seldom, it came so far by luck, and step 1 begins once more.
 //  3. Find a control. It lacks faults, an entry of cluster.options or a feature of the workload,
 //     and has the same command, client and checks. It must be valid 5 to 30 times, because a
@@ -69,8 +70,8 @@
 //
 //  4. Run the faults that were removed, in case they are a second cause. If a simpler run has taken
 //     the place of the first one, test whether it explains that (split.go).
-//  5. Reduce nodes, clients, keys, the rate and long times, first all at once. A smaller scenario
-//     replaces the file only with its control.
+//  5. Remove changes of the load. Reduce nodes, clients, keys, the rate and long times, first all
+//     at once. A smaller scenario replaces the file only with its control.
 //  6. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario. If few do,
 //     the control needs more runs.
 //

@@ -147,7 +147,7 @@ func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) 
 			return
 		}
 		f.Failed, f.Of, f.Message, f.LastWords, f.Took = next.Failed, next.Of, next.Message, next.LastWords, t.longest
-		f.Recipe, f.Has = next.Recipe, next.Has
+		f.Recipe, f.Has, f.Calm = next.Recipe, next.Has, t.calm
 		f.Shows = union(f.Anomalies[:1:1], t.usual()) // what is gone may have had anomalies of its own
 		for _, name := range t.shows {
 			if f.Stage == counting {

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/history"
 	"schism/internal/wait"
+	"schism/nemesis"
 	"schism/scenario"
 )
 
@@ -82,6 +84,34 @@ func TestAttempt_Hangs(t *testing.T) {
 		until(t, h, &State{For: 10 * time.Minute, Seed: 1}, func(s State) bool {
 			return len(s.Findings) > 0 && s.Findings[0].Stage > shrinkingFaults
 		})
+	})
+}
+
+// Without one of its faults, a system stalls for another reason. No run with the anomaly has waited
+// that long, so the shrinking does not either.
+func TestAttempt_Stalls(t *testing.T) {
+	const steps = "{partition: [one, rest], meanwhile: [{kill: one, for: 1s}]}, {until: written, within: 1m}"
+	system := buggy(on("lost-write", "kill", "partition"))
+	synctest.Test(t, func(t *testing.T) {
+		h := seenIn(t, system, steps)
+		f := h.state.Findings[0]
+		f.Share, f.Took, f.Calm = 1, time.Minute, 2*time.Second
+		h.play = func(ctx context.Context, s *scenario.Scenario, _ string, _ *setup) (*checker.Result, error) {
+			s.Nemesis.Each(func(step *nemesis.Step) { wait.For(ctx, step.For) })
+			return &checker.Result{Verdict: checker.Vacuous, Worth: []checker.Worth{{Code: history.CodeWaited}}}, nil
+		}
+		began := time.Now()
+		if err := h.examiner.examine(t.Context(), f); err != nil {
+			t.Fatal(err)
+		}
+		if took := time.Since(began); took > 25*time.Second || len(f.Rejected) != 1 {
+			t.Errorf("after %v, the hunt has rejected %v", took, f.Rejected)
+		}
+		for _, runs := range f.tallies {
+			if runs.cut != runs.runs {
+				t.Errorf("%d runs count against a control", runs.runs-runs.cut)
+			}
+		}
 	})
 }
 

@@ -2,12 +2,14 @@ package hunt
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"schism/checker"
+	"schism/clients"
 	"schism/history"
 	"schism/nemesis"
 	"schism/run/hunt/internal/causes"
@@ -117,15 +119,18 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result, ease int) {
 	}
 }
 
-// learnDisks notes whether a run with disks that can fail has failed before its first operation. A
-// system may not start on those, and half of all runs would have them.
-func (l *experience) learnDisks(s *scenario.Scenario, past *history.History, failure error) {
-	if !s.Nemesis.OnDisk() {
-		return
-	}
-	countOne(&l.Used, draw.Disks)
-	if failure != nil && len(past.Operations) == 0 {
-		countOne(&l.InVain, draw.Disks)
+// learnStart notes whether a run has failed before its first operation, and why. The requests of
+// one workload may be wrong. Or a system does not start on disks that can fail, which half of all
+// runs would have.
+func (l *experience) learnStart(s *scenario.Scenario, past *history.History, failure error) {
+	if _, wrong := errors.AsType[*clients.TrialError](failure); wrong {
+		countOne(&l.Used, s.Workload.Name)
+		countOne(&l.InVain, s.Workload.Name)
+	} else if s.Nemesis.OnDisk() {
+		countOne(&l.Used, draw.Disks)
+		if failure != nil && len(past.Operations) == 0 {
+			countOne(&l.InVain, draw.Disks)
+		}
 	}
 }
 

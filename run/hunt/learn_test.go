@@ -13,6 +13,7 @@ import (
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/clients"
 	"schism/history"
 	"schism/run/internal/memory"
 	"schism/scenario"
@@ -91,6 +92,28 @@ func TestHunt_DoesNotStartOnDisks(t *testing.T) {
 		wasted, all := state.wastedRuns()
 		if wasted == 0 || wasted > all/10 || !strings.Contains(state.Doubt(), "did not start on disks that can fail") {
 			t.Errorf("%d of %d runs proved nothing; the doubt is %q", wasted, all, state.Doubt())
+		}
+	})
+}
+
+// A workload whose requests are wrong costs few runs, and the disks do not get the blame.
+func TestHunt_WrongRequests(t *testing.T) {
+	in := few(t, "name: store\ncluster: {nodes: 3}", "kill", "power-loss")
+	synctest.Test(t, func(t *testing.T) {
+		h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: 3 * time.Minute, Seed: 1}
+		h.play = func(_ context.Context, s *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
+			time.Sleep(time.Second)
+			if s.Workload.Name == "append" {
+				return nil, fmt.Errorf("set up: %w", &clients.TrialError{What: "wrong answers"})
+			}
+			return &checker.Result{Verdict: checker.Valid}, os.MkdirAll(dir, 0o755)
+		}
+		if err := h.run(t.Context(), state); err != nil {
+			t.Fatal(err)
+		}
+		wasted, all := state.wastedRuns()
+		if seldom := state.Learned.seldomUsed(); wasted > all/10 || !slices.Equal(seldom, []string{"append"}) {
+			t.Errorf("%d of %d runs proved nothing; the hunt avoids %v", wasted, all, seldom)
 		}
 	})
 }

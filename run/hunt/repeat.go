@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"schism/checker"
+	"schism/history"
 	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/shrink"
 	"schism/scenario"
@@ -33,6 +34,7 @@ type tally struct {
 	failedBefore, before        int           // see after
 	shortest                    time.Duration // of the runs that did not find it
 	longest                     time.Duration // of those that did, with the start of the cluster
+	calm                        time.Duration // see Finding
 
 	last   *checker.Result            // of the last run that found the anomaly; nil if its files are gone
 	dir    string                     // of that run
@@ -102,6 +104,7 @@ var errLater = errors.New("the step is not finished")
 type shortcuts struct {
 	anomaly string        // ends a run
 	limit   time.Duration // of a whole run
+	calm    time.Duration // limits each wait for the system; a run that it ends counts as cut
 	giveUp  time.Duration // see run.Options
 	guess   bool          // a run that gives up counts as one that is stuck
 	lag     time.Duration // see hooks.Hunt; the verdict then proves nothing
@@ -113,7 +116,7 @@ type trial struct {
 	dir    string
 	result *checker.Result
 	took   time.Duration
-	cut    bool // by the limit
+	cut    bool // by one of the limits
 }
 
 // repeat runs a scenario as long as more returns a number above 0, and at most that many times at
@@ -129,7 +132,7 @@ func (e *examiner) repeat(
 	}
 	e.locked(func() {
 		f.doing, e.since, t.wanted, t.lastWords = why, time.Now(), f.Anomalies[0], f.LastWords
-		e.ends.giveUp = cmp.Or(e.state.waitForStuck(f, s), e.ends.giveUp)
+		e.ends.giveUp = cmp.Or(e.ends.calm, e.state.waitForStuck(f, s), e.ends.giveUp)
 	})
 	needed, enough := context.WithCancel(ctx)
 	over, begun, running := make(chan trial), 0, 0
@@ -197,7 +200,8 @@ func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir string) tr
 	if err != nil && !ended(ctx) {
 		e.o.Say("! a repetition has no verdict: %v", err)
 	}
-	return trial{dir, r, time.Since(began), ended(ctx)}
+	gaveUp := e.ends.calm > 0 && r != nil && (r.Verdict == checker.Unknown || waitsInVain(r))
+	return trial{dir, r, time.Since(began), ended(ctx) || gaveUp}
 }
 
 // note counts a repetition. It keeps the directory of the last one that proves the anomaly.
@@ -211,6 +215,9 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
 	case t.add(one.result, e.state.news(one.result)):
 		t.longest = max(t.longest, one.took)
+		if stored, err := shrink.Load(history.RunDir(one.dir)); err == nil {
+			t.calm = max(t.calm, stored.LongestCalm(proofOf(one.result, t.wanted)))
+		}
 		if t.dir == "" {
 			t.dir, err = os.MkdirTemp(e.path(trials), "found")
 		}
@@ -252,6 +259,8 @@ func (e *examiner) sample(
 	s, err := shrink.Brief(c.Scenario)
 	if err == nil && e.ends.guess {
 		c.Scenario, err = shrink.Impatient(c.Scenario, max(briefOutage, 2*e.ends.giveUp))
+	} else if err == nil && e.ends.calm > 0 {
+		c.Scenario, err = shrink.Impatient(c.Scenario, e.ends.calm)
 	}
 	if err != nil {
 		return nil, tally{}, err

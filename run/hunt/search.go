@@ -100,7 +100,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	failures := 0
 	h.locked(func() {
 		h.state.noteWaste(n, s, r, err)
-		h.state.Learned.learnDisks(s, past, err)
+		h.state.Learned.learnStart(s, past, err)
 		if err != nil {
 			failures = h.failures + 1
 		} else {

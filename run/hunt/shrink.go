@@ -126,6 +126,15 @@ func (s *State) patience(f *Finding) time.Duration {
 	return 2*s.took(f) + 8*time.Second
 }
 
+// patienceOfWaits returns how long such a run may wait for the system at a time; 0: there is no
+// limit. If the runs with the anomaly never waited so long, this one has met another problem.
+func (s *State) patienceOfWaits(f *Finding) time.Duration {
+	if f.Calm == 0 || f.slow() {
+		return 0
+	}
+	return (2*max(f.Calm, s.Learned.Leader.AfterCut, s.Learned.Pace.Recovery) + 5*time.Second).Round(time.Second)
+}
+
 // took returns how long a run needs to show a finding; 0: that is unknown.
 func (s *State) took(f *Finding) time.Duration {
 	if first := s.Seen[f.Runs[0]]; f.Took == 0 && first != nil && first.Took > 0 {
@@ -185,7 +194,7 @@ func (e *examiner) asOften(
 ) (*shrink.Candidate, tally, error) {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
-	e.locked(func() { e.ends.limit = e.state.patience(f) })
+	e.locked(func() { e.ends.limit, e.ends.calm = e.state.patience(f), e.state.patienceOfWaits(f) })
 	next, t, err := e.sample(ctx, f, c, func(t tally) int {
 		if f.Stage == shrinkingFaults && !f.Rechecked && (t.runs < 2 || t.found == t.runs) {
 			return 2 - t.runs

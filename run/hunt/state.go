@@ -111,6 +111,8 @@ type Finding struct {
 	Spent time.Duration `json:"spent,omitempty"`
 	// Took is the longest time that a run of its scenario needed to find it.
 	Took time.Duration `json:"took,omitempty"`
+	// Calm is the longest time that such a run had waited for its next fault, or for the anomaly.
+	Calm time.Duration `json:"calm,omitempty"`
 	// Examined is false until the hunt has the smallest scenario, or knows that there is none.
 	Examined bool `json:"examined"`
 	// Failed of Of runs of its scenario, as it is now, found the first anomaly.

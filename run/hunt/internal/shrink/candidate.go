@@ -6,13 +6,13 @@
 //
 //   - OnlySuspect and InRounds make the anomaly come back sooner and more often. An episode is a
 //     fault with all steps inside it.
-//   - FewerFaults removes all faults, then halves of the episodes, then single faults and waits for
-//     moments. Then it makes faults milder, and removes features of the workload, such as retry.
+//   - FewerFaults removes halves of the episodes, then single faults and waits for moments. Then it
+//     makes faults milder, and removes features of the workload, such as retry.
 //   - Controls each lack something that may be the cause: a fault, an entry of cluster.options, or
 //     a feature of the workload. They have the same command, client and checks.
-//   - SmallerSettings reduces nodes, clients, keys, the rate and long times, and resets the
-//     settings that the hunt chose: all at once, and then in halves. The settings of the user stay,
-//     and each node keeps a client.
+//   - SmallerSettings removes changes of the load, reduces nodes, clients, keys, the rate and long
+//     times, and resets the settings that the hunt chose: all at once, and then in halves. The
+//     settings of the user stay, and each node keeps a client.
 //
 // Changes edit the schedule as steps, and the settings as YAML. scenario.Parse then judges the
 // result, so an edit need not know all rules: one that leaves an impossible scenario is skipped.

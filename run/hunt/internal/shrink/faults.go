@@ -13,9 +13,8 @@ import (
 )
 
 // FewerFaults returns changes that remove faults, the boldest first: all episodes but the suspect,
-// the faults whose effects seem needless, halves of the episodes, and then single faults. Few
-// anomalies need no fault at all, so that is tried late, when its runs are short and may count for
-// the control. The features of the workload for which free is true come last.
+// the faults whose effects seem needless, halves of the episodes, and then single faults. The
+// features of the workload for which free is true come last.
 func (c *Candidate) FewerFaults(free func(path string) bool, needless []string) iter.Seq[Change] {
 	return c.changes(func(d *draft) []edit {
 		edits := slices.Concat(d.onlyRecipe(), d.onlyEpisode(), d.withoutEffects(needless))
@@ -23,7 +22,10 @@ func (c *Candidate) FewerFaults(free func(path string) bool, needless []string) 
 			edits = append(edits, d.without(slices.Concat(some...)...))
 		}
 		features := d.resets(func(path string) bool { return causes.IsFeature(path) && free(path) })
-		return slices.Concat(edits, d.withoutEach(), d.withoutAll(), d.withoutMoments(), d.milderFaults(), features)
+		if edits = append(edits, d.withoutEach()...); len(slices.Concat(d.episodes()...)) == 1 {
+			edits = append(edits, d.withoutAll()...)
+		}
+		return slices.Concat(edits, d.withoutMoments(), d.milderFaults(), features)
 	})
 }
 
@@ -186,14 +188,36 @@ func (d *draft) dropSchedule(length time.Duration) {
 	yamlnode.Drop(yamlnode.Field(d.doc, "workload"), "stop")
 }
 
-// withoutEach removes one of several faults.
+// withoutEach removes one of several faults. It leaves the changes of the load beside other faults
+// to withoutLoads: they are not the cause, and each attempt delays the control.
 func (d *draft) withoutEach() (edits []edit) {
-	if all := slices.Concat(d.episodes()...); len(all) > 1 {
-		for _, step := range all {
+	all, loads := slices.Concat(d.episodes()...), d.loads()
+	for _, step := range all {
+		if len(all) > 1 && !slices.Contains(loads, step) {
 			edits = append(edits, d.without(step))
 		}
 	}
 	return edits
+}
+
+// withoutLoads removes all changes of the load, or else half of them, and so on.
+func (d *draft) withoutLoads() (edits []edit) {
+	if loads := d.loads(); len(loads) > 0 {
+		for _, some := range halves(loads) {
+			edits = append(edits, d.without(some...))
+		}
+	}
+	return edits
+}
+
+// loads returns the changes of the load, if there are other faults.
+func (d *draft) loads() []*nemesis.Step {
+	all := slices.Concat(d.episodes()...)
+	loads := slices.DeleteFunc(slices.Clone(all), func(step *nemesis.Step) bool { return step.Fault.Kind() != "load" })
+	if len(loads) == len(all) {
+		return nil
+	}
+	return loads
 }
 
 func (d *draft) without(faults ...*nemesis.Step) edit {

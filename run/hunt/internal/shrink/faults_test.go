@@ -3,6 +3,7 @@ package shrink
 import (
 	"bytes"
 	"fmt"
+	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -51,11 +52,32 @@ nemesis:
 		"pause one, 1s, " + second + ", 3s",
 		"pause one, 1s, kill leader, 2s, power-loss all, 3s",
 		"pause one, 1s, partition leader, until leader changed, 2s, power-loss all, 3s",
-		"",
 		"pause one, 1s, " + second + ", 2s, kill all, 3s",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+// Changes of the load go with the settings, unless they are the only faults.
+func TestFewerFaults_Loads(t *testing.T) {
+	words := func(changes iter.Seq[Change]) (all []string) {
+		for c := range changes {
+			all = append(all, c.What)
+		}
+		return all
+	}
+	const head, load = "name: found\nworkload: {duration: 1m}\nnemesis: ", "without load: 9/s"
+	mixed := read(t, head+"[{sequence: [{kill: n1, meanwhile: [{load: 9/s, for: 1s}]}]}]")
+	if got := words(mixed.FewerFaults(never, nil)); !slices.Equal(got, []string{"without kill: n1"}) {
+		t.Errorf("the faults shrink by %q", got)
+	}
+	if slices.Contains(words(mixed.Controls()), load) || !slices.Contains(words(mixed.SmallerSettings(never)), load) {
+		t.Errorf("the settings shrink by %q", words(mixed.SmallerSettings(never)))
+	}
+	alone := read(t, head+"[{sequence: [{load: 5/s, meanwhile: [{load: 9/s, for: 1s}]}]}]")
+	if got := words(alone.FewerFaults(never, nil)); !slices.Contains(got, load) {
+		t.Errorf("two loads shrink by %q", got)
 	}
 }
 
@@ -143,7 +165,7 @@ func TestFewerFaults_Names(t *testing.T) {
 	for c := range now.FewerFaults(never, nil) {
 		got = append(got, fmt.Sprint(c.Scenario.Nemesis))
 	}
-	want := []string{"[at 1s power-loss: n1, name: a-11, for 1s]", "[]",
+	want := []string{"[at 1s power-loss: n1, name: a-11, for 1s]",
 		"[at 1s kill: n1, name: a-1, for 1s, then power-loss: n1, name: a-11, for 1s]",
 		"[at 1s power-loss: n1, name: a-1, for 1s, then kill: n1, name: a-11, for 1s]"}
 	if !slices.Equal(got, want) {

@@ -34,7 +34,7 @@ func (c *Candidate) SmallerSettings(free func(path string) bool) iter.Seq[Change
 				edits = append(edits, together(some))
 			}
 		}
-		return slices.Concat(edits, modest, d.oneRound())
+		return slices.Concat(d.withoutLoads(), edits, modest, d.oneRound())
 	})
 }
 

@@ -156,3 +156,18 @@ func (r Run) ProvedAt(a *checker.Anomaly) (at time.Duration) {
 	}
 	return at
 }
+
+// LongestCalm returns the longest time before the proof of an anomaly in which no fault began or
+// ended. No wait of the run can have taken longer.
+func (r Run) LongestCalm(a *checker.Anomaly) (longest time.Duration) {
+	end := min(r.ProvedAt(a), r.past.End)
+	edges := []time.Duration{0, end}
+	for _, f := range r.past.Struck() {
+		edges = append(edges, min(f.Start, end), min(max(f.Start, f.End), end))
+	}
+	slices.Sort(edges)
+	for i := range edges[1:] {
+		longest = max(longest, edges[i+1]-edges[i])
+	}
+	return longest
+}

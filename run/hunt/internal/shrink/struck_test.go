@@ -130,6 +130,22 @@ func TestStruck_Crash(t *testing.T) {
 	}
 }
 
+// The time after the proof does not count.
+func TestLongestCalm(t *testing.T) {
+	r := stored(t, "[{sequence: [{pause: n3, for: 1s}, {kill: n1, for: 1s}]}]", "n3", "n1")
+	pause, kill := &r.past.Faults[0], &r.past.Faults[1]
+	pause.Start, pause.End, kill.Start, kill.End, r.past.End = 1e9, 2e9, 5e9, 6e9, time.Minute
+	for at, want := range map[time.Duration]time.Duration{2e9: 1e9, 7e9: 3e9, 16e9: 10e9} {
+		r.past.Exits = []history.Exit{{Event: 7, At: at}}
+		if got := r.LongestCalm(&checker.Anomaly{Name: checker.CrashedNode, Events: []int64{7}}); got != want {
+			t.Errorf("a crash at %v: got %v, want %v", at, got, want)
+		}
+	}
+	if got := r.LongestCalm(nil); got != 54*time.Second {
+		t.Errorf("without a proof: got %v", got)
+	}
+}
+
 // A wait for a call stays with the kind of file that it met, if the hit says which call that was.
 func TestStruck_Files(t *testing.T) {
 	for moment, want := range map[string]string{
