@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"schism/checker"
 	"schism/run/hunt/internal/shrink"
 )
 
@@ -92,12 +93,12 @@ func (e *examiner) findControl(
 			shrink.Fit(c.Scenario, e.state.Learned.Startup)
 		})
 		t, err = e.repeat(ctx, f, c.Scenario, "a control "+c.What, func(t tally) int {
-			if t.valid+t.vacuous+t.cut < t.runs || t.vacuous > runs/2 {
+			if t = e.besideDuplicates(f, t); t.valid+t.vacuous+t.cut < t.runs || t.vacuous > runs/2 {
 				return 0
 			}
 			return runs - t.valid
 		})
-		if err != nil || runs > 0 && t.valid >= runs && t.valid+t.vacuous+t.cut == t.runs {
+		if t = e.besideDuplicates(f, t); err != nil || runs > 0 && t.valid >= runs && t.valid+t.vacuous+t.cut == t.runs {
 			return c, t, err
 		}
 		if err = e.keepIfOther(f, c, t); err != nil {
@@ -105,6 +106,19 @@ func (e *examiner) findControl(
 		}
 	}
 	return none, t, err
+}
+
+// besideDuplicates counts the runs as valid whose only anomaly is a duplicate-apply, if another
+// finding has that. A system that sends writes again does so under nearly any fault or load, and
+// would leave all other findings without a control.
+func (e *examiner) besideDuplicates(f *Finding, t tally) tally {
+	e.locked(func() {
+		if !slices.Contains(f.Shows, checker.DuplicateApply) && f.Anomalies[0] != checker.NonLinearizable &&
+			!e.state.lacks(checker.DuplicateApply) {
+			t.valid += t.duplicates
+		}
+	})
+	return t
 }
 
 // controls returns the scenarios that may be a control, first the present one. Those come last
@@ -115,7 +129,7 @@ func (e *examiner) controls(f *Finding, now *shrink.Candidate) []shrink.Change {
 		switch t, err := e.tallyOf(f, c.Scenario); {
 		case c.What == f.Control:
 			first = append(first, c)
-		case err == nil && t.valid == t.runs:
+		case err == nil && e.besideDuplicates(f, *t).valid == t.runs:
 			clean = append(clean, c)
 		default:
 			troubled = append(troubled, c)
@@ -125,6 +139,9 @@ func (e *examiner) controls(f *Finding, now *shrink.Candidate) []shrink.Change {
 }
 
 func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {
+	if t.duplicates > 0 {
+		c.Scenario.Expect.Allow = union([]string{checker.DuplicateApply}, c.Scenario.Expect.Allow)
+	}
 	s, err := shrink.Brief(c.Scenario)
 	if err != nil {
 		return err
@@ -136,6 +153,9 @@ func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {
 	outcome := fmt.Sprintf("all of %d runs were valid", t.valid)
 	if t.valid < t.runs {
 		outcome = fmt.Sprintf("%d runs were valid, and %d proved nothing", t.valid, t.runs-t.valid)
+	}
+	if t.duplicates > 0 {
+		outcome += fmt.Sprintf(", apart from the %s of another finding in %d", checker.DuplicateApply, t.duplicates)
 	}
 	if f.Control != c.What {
 		e.o.Say("%s has a control: %s, %s", f.Name, c.What, outcome)

@@ -103,3 +103,23 @@ func TestControl_CleanFirst(t *testing.T) {
 		t.Errorf("the control is %q; error: %v", got, err)
 	}
 }
+
+// Any run may have a write twice. That is a finding of its own, and the loss still gets a control.
+func TestControl_BesideDuplicates(t *testing.T) {
+	system := buggy(on("lost-write", "kill"))
+	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+		r, err := system(ctx, s, dir, on)
+		if r.Verdict == checker.Valid {
+			r.Verdict, r.Anomalies = checker.Invalid, []checker.Anomaly{{Name: checker.DuplicateApply}}
+		}
+		return r, err
+	}, "{kill: n2, for: 1s}")
+	if err := h.examiner.examineAll(t.Context()); err != nil || len(h.state.Findings) != 2 {
+		t.Fatalf("the findings are %v; error: %v", described(h.state), err)
+	}
+	loss, twice := h.state.Findings[0], h.state.Findings[1]
+	s, err := scenario.Load(h.findings().controlFile(loss))
+	if err != nil || !slices.Equal(s.Expect.Allow, []string{checker.DuplicateApply}) || twice.Control != "" {
+		t.Errorf("the controls are %q and %q; error: %v", loss.Control, twice.Control, err)
+	}
+}

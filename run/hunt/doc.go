@@ -38,7 +38,8 @@
 //     time-outs. After eight good runs, a single bad one is not enough for that (learn.go).
 //   - Which faults and workloads test nothing. If more than a third of their runs are vacuous, only
 //     one run in 16 may still have them. The same holds for disks that can fail, if the system does
-//     not start on them, and for adding a removed node, if the system refuses that.
+//     not start on them, for adding a removed node, if the system refuses that, and for a workload
+//     whose requests get wrong answers.
 //   - With which values below vary the system gets stuck four times as often as with the others.
 //     They keep a quarter of their runs (stucksettings.go).
 //   - Which workloads are invalid at full speed. They wait until each recipe has had a turn.
@@ -94,9 +95,10 @@
 //
 // With child processes, the number of jobs follows the machine, from one to twelve for each
 // processor. A tenth to a fifth of its time stays idle, and half of its memory free. It grows only
-// while fewer than two clusters for each processor start. A run whose system has served no write
-// for five seconds lends its job to another run. With Docker on this machine, the jobs grow from
-// one for each processor to eight.
+// while fewer than two clusters for each processor start. Each ten seconds of overload lower its
+// limit by a third, and each six seconds with room then raise that by one. A run whose system has
+// served no write for five seconds lends its job to another run. With Docker on this machine, the
+// jobs grow from one for each processor to eight.
 //
 // Such a run ends early if a finding would explain it anyway: it has the faults of that finding,
 // has waited for the usual time of a recovery, and its nodes repeat the same error (stuckagain.go).

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 
@@ -17,7 +18,8 @@ type jobs struct {
 	examining bool // half of the jobs are kept for repetitions
 	urgency   int  // and so many quarters more, from -1 to 1
 	taken     [2]int
-	spare     int  // how many more runs may rest
+	spare     int  // how many runs may rest
+	resting   int  // and how many do
 	busy      bool // the machine has no room for a run in the place of one that rests
 	growing   bool // the machine has room for more jobs, and there may be more
 	elastic   bool // the size follows the machine
@@ -104,15 +106,15 @@ func (j *jobs) rest(u use) (done func()) {
 	go func() {
 		for waits := true; waits && wait.For(waiting, soon); {
 			j.change(func() {
-				if !over && !j.busy && j.spare > 0 {
-					waits, lent, j.spare, j.taken[u] = false, 1, j.spare-1, j.taken[u]-1
+				if !over && !j.busy && j.resting < j.spare {
+					waits, lent, j.resting, j.taken[u] = false, 1, j.resting+1, j.taken[u]-1
 				}
 			})
 		}
 	}()
 	return func() {
 		stop()
-		j.change(func() { over, j.spare, j.taken[u] = true, j.spare+lent, j.taken[u]+lent })
+		j.change(func() { over, j.resting, j.taken[u] = true, j.resting-lent, j.taken[u]+lent })
 	}
 }
 
@@ -146,7 +148,7 @@ func (j *jobs) change(do func()) {
 func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, overloaded func()) {
 	const leastIdle, enoughIdle = 0.1, 0.18 // with less idle time, clients miss short anomalies
 	const longOverload = 20                 // seconds
-	idle, busy := 0.0, 0
+	idle, busy, top := 0.0, 0, ceiling{clusters: math.MaxInt}
 	for wait.For(ctx, time.Second) {
 		now := room()
 		idle = (idle + now) / 2 // the start of a cluster takes all processors for a moment
@@ -158,7 +160,9 @@ func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, o
 			}
 			more := min(max(1, int(2*idle*float64(least))), 2*least-j.preparing)
 			roomy := min(idle, now) >= enoughIdle && more > 0
-			j.growing = roomy && taken < most*3/4
+			top.follow(taken+j.resting, j.busy, roomy)
+			most := max(least, min(most, top.clusters-j.resting))
+			j.growing, j.size = roomy && taken < most*3/4, min(j.size, most)
 			switch {
 			case roomy:
 				j.size = min(max(j.size, taken+more), most)
@@ -169,6 +173,30 @@ func (j *jobs) fill(ctx context.Context, least, most int, room func() float64, o
 		if busy >= longOverload {
 			busy = 0
 			overloaded()
+		}
+	}
+}
+
+// ceiling limits the clusters of a hunt that has overloaded its machine. A cluster may need little
+// until its faults begin, and then retry its requests with all processors. The overload lets the
+// others stall and retry too, and lasts minutes. So the idle time afterwards says too little.
+type ceiling struct {
+	clusters    int
+	busy, roomy int // seconds
+}
+
+// follow is called each second. An overload lowers the ceiling for as long as it lasts, and room
+// raises it slowly.
+func (c *ceiling) follow(clusters int, busy, roomy bool) {
+	const lowerAfter, raiseAfter = 10, 6
+	if c.busy++; !busy {
+		c.busy = 0
+	} else if c.busy%lowerAfter == 0 {
+		c.clusters, c.roomy = max(1, min(c.clusters, clusters)*2/3), 0
+	}
+	if roomy && clusters >= c.clusters {
+		if c.roomy++; c.roomy%raiseAfter == 0 {
+			c.clusters++
 		}
 	}
 }

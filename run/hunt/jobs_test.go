@@ -9,6 +9,7 @@ import (
 	"schism/checker"
 	"schism/cluster"
 	"schism/cluster/process"
+	"schism/internal/wait"
 	"schism/run/hunt/internal/draw"
 	"schism/scenario"
 )
@@ -38,6 +39,37 @@ func TestHunt_FillsTheMachine(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Runs need little in their first seconds, and then a quarter of the machine. They take longer if
+// they do not get that. The hunt overloads the machine once, and then stays near its limit.
+func TestHunt_LearnsFromAnOverload(t *testing.T) {
+	in := few(t, store, "kill")
+	synctest.Test(t, func(t *testing.T) {
+		h, need, overloaded := &hunt{Space: in, o: options(t, 4)}, 0.0, 0
+		h.o.UseIdle = true
+		h.room = func() (idle float64) {
+			h.locked(func() {
+				if idle = max(0, 1-need); need > 1.5 {
+					overloaded++
+				}
+			})
+			return idle
+		}
+		h.play = func(ctx context.Context, _ *scenario.Scenario, _ string, _ *setup) (*checker.Result, error) {
+			wait.For(ctx, 8*time.Second)
+			h.locked(func() { need += 0.25 })
+			for work := 20.0; work > 0 && wait.For(ctx, time.Second); {
+				h.locked(func() { work -= 1 / max(1, need) })
+			}
+			h.locked(func() { need -= 0.25 })
+			return &checker.Result{Verdict: checker.Valid}, nil
+		}
+		state := &State{For: 10 * time.Minute, Seed: 1}
+		if err := h.run(t.Context(), state); err != nil || overloaded > 150 || state.Verdicts["valid"] < 70 {
+			t.Errorf("the overload lasted %d s, with %s; error: %v", overloaded, state.Counts(), err)
+		}
+	})
 }
 
 // Runs that wait for the time of a failover leave the machine idle, but must not all start at once.
@@ -148,7 +180,7 @@ func TestJobs_Rest(t *testing.T) {
 		if time.Sleep(time.Minute); j.take(searching) {
 			t.Fatal("too many runs rest")
 		}
-		if done(); !j.crowded() || j.spare != 1 {
+		if done(); !j.crowded() || j.resting != 0 {
 			t.Errorf("after the wait: %+v", j)
 		}
 	})

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"schism/checker"
-	"schism/cluster"
 	"schism/clients"
+	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/memory"
 	"schism/scenario"

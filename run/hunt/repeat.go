@@ -31,6 +31,7 @@ type tally struct {
 
 	found, valid, vacuous, runs int
 	cut                         int           // of the runs: they took longer than shrinking waits
+	duplicates                  int           // of the runs: their only anomaly was a duplicate-apply
 	failedBefore, before        int           // see after
 	shortest                    time.Duration // of the runs that did not find it
 	longest                     time.Duration // of those that did, with the start of the cluster
@@ -227,7 +228,7 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 		return move(one.dir, t.dir)
 	}
 	if t.found == old.found && one.cut {
-		t.cut, t.valid, t.vacuous = t.cut+1, old.valid, old.vacuous
+		t.cut, t.valid, t.vacuous, t.duplicates = t.cut+1, old.valid, old.vacuous, old.duplicates
 	}
 	if t.found == old.found && f.Share == 0 {
 		e.locked(func() { f.Missed++ })
@@ -288,6 +289,8 @@ func (t *tally) add(r *checker.Result, anomalies []string) bool {
 		t.valid++
 	case r.Verdict == checker.Vacuous:
 		t.vacuous++
+	case slices.Equal(anomalies, []string{checker.DuplicateApply}):
+		t.duplicates++
 	}
 	t.shortest = min(cmp.Or(t.shortest, took(r)), took(r))
 	return false

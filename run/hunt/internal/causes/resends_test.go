@@ -22,6 +22,7 @@ func TestIsResend(t *testing.T) {
 		"no answer":          {twice, op{F: history.Append, Outcome: history.Info}, true},
 		"a late answer":      {twice, op{F: history.Append, Outcome: history.OK, ReturnTime: time.Second}, true},
 		"only a suspect":     {perhaps, op{F: history.Write, Outcome: history.Info}, true},
+		"a quick suspect":    {perhaps, op{F: history.Write, Outcome: history.OK}, true},
 		"a quick answer":     {twice, op{F: history.Append, Outcome: history.OK}, false},
 		"another anomaly":    {stale, op{F: history.Write, Outcome: history.Info}, false},
 		"a second dequeue":   {twice, op{F: history.Dequeue, Outcome: history.OK, ReturnTime: time.Second}, false},
