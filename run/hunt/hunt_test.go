@@ -245,7 +245,7 @@ func checkSmallest(t *testing.T, dir string) {
 		t.Errorf("the smallest scenario has %d faults, want 2, and a count of its runs", n)
 	}
 	if w := small.Workload; small.Cluster.Nodes != 3 || w.Keys != 1 || w.Clients != 3 || w.Rate > 50 ||
-		w.Duration > 3*time.Minute {
+		w.Duration > 10*time.Minute { // the sum of its waits, which depends on the run that came first
 		t.Errorf("%d nodes and %+v, want 3 nodes, 1 key, 3 clients, at most 50/s, and a short time", small.Cluster.Nodes, w)
 	}
 	control, err := scenario.Load(dir + "/lost-write-1-control.yaml")

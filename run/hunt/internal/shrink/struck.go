@@ -158,7 +158,7 @@ func (r Run) ProvedAt(a *checker.Anomaly) (at time.Duration) {
 }
 
 // LongestCalm returns the longest time before the proof of an anomaly in which no fault began or
-// ended. No wait of the run can have taken longer.
+// ended. That is about the longest wait of the run.
 func (r Run) LongestCalm(a *checker.Anomaly) (longest time.Duration) {
 	end := min(r.ProvedAt(a), r.past.End)
 	edges := []time.Duration{0, end}
