@@ -130,7 +130,9 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 20/s}
 				}
 			}
 			err := Run(ctx, state, process.Runtime{}, o)
-			if want == "" && (err != nil || ctx.Err() == nil || state.Runs > 8) ||
+			// Each job may begin a second group. One that did not wait would skip dozens of runs.
+			const most = 4 * draw.GroupSize
+			if want == "" && (err != nil || ctx.Err() == nil || state.Runs > most) ||
 				want != "" && !strings.Contains(fmt.Sprint(err), want) {
 				t.Errorf("defect %q: after %d runs, the error is %v", defect, state.Runs, err)
 			}
