@@ -108,13 +108,18 @@ func (e *examiner) findControl(
 	return none, t, err
 }
 
-// besideDuplicates counts the runs as valid whose only anomaly is a duplicate-apply, if another
-// finding has that. A system that sends writes again does so under nearly any fault or load, and
-// would leave all other findings without a control.
+// allowsDuplicates reports whether the control of a finding may have a duplicate-apply, because
+// another finding has that. A system that sends writes again does so under nearly any fault or
+// load, and would leave all other findings without a control.
+func (s *State) allowsDuplicates(f *Finding) bool {
+	return !slices.Contains(f.Shows, checker.DuplicateApply) && f.Anomalies[0] != checker.NonLinearizable &&
+		!s.lacks(checker.DuplicateApply)
+}
+
+// besideDuplicates counts the runs as valid whose only anomaly is an allowed duplicate-apply.
 func (e *examiner) besideDuplicates(f *Finding, t tally) tally {
 	e.locked(func() {
-		if !slices.Contains(f.Shows, checker.DuplicateApply) && f.Anomalies[0] != checker.NonLinearizable &&
-			!e.state.lacks(checker.DuplicateApply) {
+		if e.state.allowsDuplicates(f) {
 			t.valid += t.duplicates
 		}
 	})
@@ -139,7 +144,7 @@ func (e *examiner) controls(f *Finding, now *shrink.Candidate) []shrink.Change {
 }
 
 func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {
-	if t.duplicates > 0 {
+	if e.state.allowsDuplicates(f) {
 		c.Scenario.Expect.Allow = union([]string{checker.DuplicateApply}, c.Scenario.Expect.Allow)
 	}
 	s, err := shrink.Brief(c.Scenario)

@@ -123,3 +123,21 @@ func TestControl_BesideDuplicates(t *testing.T) {
 		t.Errorf("the controls are %q and %q; error: %v", loss.Control, twice.Control, err)
 	}
 }
+
+// The user's next run of a control may have a duplicate, even if none of the hunt's runs of it had.
+func TestControl_AllowsRareDuplicates(t *testing.T) {
+	h := seenIn(t, buggy(on("lost-write", "kill"), on(checker.DuplicateApply, "pause")),
+		"{kill: n2, for: 1s}", "{pause: n2, for: 1s}")
+	if err := h.examiner.examineAll(t.Context()); err != nil || len(h.state.Findings) != 2 {
+		t.Fatalf("the findings are %v; error: %v", described(h.state), err)
+	}
+	for i, want := range [][]string{{checker.DuplicateApply}, nil} {
+		s, err := scenario.Load(h.findings().controlFile(h.state.Findings[i]))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.Equal(s.Expect.Allow, want) {
+			t.Errorf("the control of %s allows %v, want %v", h.state.Findings[i].Name, s.Expect.Allow, want)
+		}
+	}
+}
