@@ -31,7 +31,7 @@ func (f *Finding) rare() bool { return f.Share == 0 && f.Missed >= confirm }
 func (s *State) next() *Finding {
 	const waves = 4 // of runs, for a smaller scenario and its control
 	open := slices.DeleteFunc(slices.Clone(s.Findings), func(f *Finding) bool {
-		return f.Examined || s.postponed(f) || f.Ready && !s.lasts(waves*s.took(f))
+		return !s.urgent(f) && (f.Examined || s.postponed(f) || f.Ready && !s.lasts(waves*s.took(f)))
 	})
 	prefer := func(first func(*Finding) bool) {
 		if slices.ContainsFunc(open, first) {
@@ -83,9 +83,13 @@ func (s *State) outranked(f *Finding) bool {
 	return 2*s.cost(other) < s.cost(f)
 }
 
-// urgent reports whether a finding is not ready, but has a chance to become so in this hunt.
+// urgent reports whether a finding is not ready, but has a chance to become so in this hunt. So is
+// one that may hide another cause in a run, if the time is enough to test that.
 func (s *State) urgent(f *Finding) bool {
 	const atOnce = 4 // runs, at best
+	if s.nextDoubt(f) > 0 {
+		return s.lasts(s.left(f) / atOnce)
+	}
 	if f.slow() && f.Stage <= counting && !s.lasts(stuckProof) {
 		return false
 	}
@@ -119,9 +123,13 @@ func (s *State) cost(f *Finding) time.Duration {
 	return s.left(f)*time.Duration(s.causes().Odds(slices.Index(s.Findings, f))) + f.Spent/4
 }
 
-// left estimates the sum of the runs until a finding is ready, or if it is, until it is examined.
+// left estimates the sum of the runs until a finding is ready. If it is, they are those for its
+// next doubtful run, or else those until it is examined.
 func (s *State) left(f *Finding) time.Duration {
 	const ofEpisode = 4 // kinds of faults
+	if n := s.nextDoubt(f); n > 0 {
+		return 2 * confirm * (s.Seen[n].Took + s.Learned.Startup)
+	}
 	runs := []int{shrinkingFaults: 10, shrinkingSettings: 8, counting: 5, controlling: 5}[f.Stage]
 	took, kinds := s.took(f), len(causes.OfFaults(f.Has))
 	if f.Share == 0 && f.Missed == 0 && kinds > ofEpisode { // one of its episodes is often enough

@@ -67,10 +67,10 @@
 //     and has the same command, client and checks. It must be valid 5 to 30 times, because a
 //     scenario that fails one run in five often passes five in a row.
 //
-// When all findings are ready, each is polished:
+// If another of its runs has further faults, the hunt then tests whether that run needs them, and
+// so has another cause (further.go). When all findings are ready, each is polished:
 //
-//  4. Run the faults that were removed, in case they are a second cause. If a simpler run has taken
-//     the place of the first one, test whether it explains that (split.go).
+//  4. Run the faults that were removed, in case they are a second cause (split.go).
 //  5. Remove changes of the load. Reduce nodes, clients, keys, the rate and long times, first all
 //     at once. A smaller scenario replaces the file only with its control.
 //  6. Count ten runs. If 30 runs do not show the anomaly, restore the first scenario. If few do,

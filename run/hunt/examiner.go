@@ -100,7 +100,13 @@ func (e *examiner) step(ctx context.Context, f *Finding) error {
 // examine takes a finding through its next step.
 func (e *examiner) examine(ctx context.Context, f *Finding) error {
 	now, err := e.read(f)
+	doubt := 0
+	e.locked(func() { doubt = e.state.nextDoubt(f) })
 	switch {
+	case doubt > 0:
+		return e.testFurther(ctx, f, doubt)
+	case f.Examined: // its doubtful run has gone to another finding
+		return nil
 	case err != nil: // its run still proves it
 		e.o.Say("! %s cannot be examined: %v", f.Name, err)
 		e.update(func() { f.Examined = true })
@@ -138,7 +144,8 @@ func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) 
 		if t.unproved {
 			next.Failed, next.Of = 0, 0
 		}
-		if exists(t.dir) {
+		proved := exists(t.dir)
+		if proved {
 			next.describe(f.Anomalies[0], message(t.last, f.Anomalies[0]), causes.LastWords(t.last))
 			err = move(t.dir, e.path(f.Name))
 		}
@@ -151,8 +158,11 @@ func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) 
 		f.Shows = union(f.Anomalies[:1:1], t.usual()) // what is gone may have had anomalies of its own
 		for _, name := range t.shows {
 			if f.Stage == counting {
-				f.add(name, message(t.latest[name], name), causes.LastWords(t.latest[name]))
+				f.add(name, elsewhere(message(t.latest[name], name)), causes.LastWords(t.latest[name]))
 			}
+		}
+		if proved {
+			f.quote(t.last)
 		}
 		also()
 	})

@@ -40,7 +40,7 @@ func (fs findings) assign(n int) {
 			return
 		default:
 			f.Runs = union(f.Runs, []int{n})
-			f.add(name, seen.Messages[name], seen.LastWords)
+			f.add(name, elsewhere(seen.Messages[name]), seen.LastWords)
 			f.Examined = f.Examined && f.untested(seen) == nil
 		}
 	}
@@ -61,9 +61,13 @@ func (fs findings) startFrom(f *Finding, n int) {
 	f.Runs, f.Earlier, f.Examined, f.Of = union([]int{n}, f.Runs), seen.Earlier, false, 0
 	f.Lags = seen.Lags && isLoss(f.Anomalies[0]) || seen.LongOutage && f.Anomalies[0] == checker.Unavailable
 	f.Missed /= 2 // this run may have better chances
-	f.describe(f.Anomalies[0], seen.Messages[f.Anomalies[0]], seen.LastWords)
-	for _, name := range seen.Anomalies {
-		f.add(name, seen.Messages[name], seen.LastWords)
+	f.Anomalies = union(f.Anomalies, seen.Anomalies)
+	for _, name := range f.Anomalies {
+		if slices.Contains(seen.Anomalies, name) || name == f.Anomalies[0] {
+			f.describe(name, seen.Messages[name], seen.LastWords)
+		} else if old, ok := f.Others[name]; ok {
+			f.Others[name] = elsewhere(old)
+		}
 	}
 	fs.writeFirst(f)
 }
@@ -89,6 +93,24 @@ func (f *Finding) describe(anomaly, message string, lastWords []string) {
 		f.Others = make(map[string]string)
 	}
 	f.Others[anomaly] = message
+}
+
+// elsewhere marks a message that does not come from the same run as the first one of its finding.
+func elsewhere(message string) string {
+	const mark = "In another run: "
+	if message == "" {
+		return ""
+	}
+	return mark + strings.TrimPrefix(message, mark)
+}
+
+// quote takes the messages of its further anomalies from the run that has given it the first one.
+func (f *Finding) quote(r *checker.Result) {
+	for name, old := range f.Others {
+		if f.Others[name] = elsewhere(old); proofOf(r, name) != nil {
+			f.Others[name] = message(r, name)
+		}
+	}
 }
 
 // message returns the message of one of its anomalies, or "".
@@ -192,7 +214,7 @@ func (fs findings) untried(f *Finding) (best int, ok bool) {
 func (fs findings) merge(f, known *Finding) {
 	known.Aliases = union(union(known.Aliases, f.Anomalies[:1]), f.Aliases)
 	for _, name := range f.Anomalies {
-		known.add(name, f.message(name), f.LastWords)
+		known.add(name, elsewhere(f.message(name)), f.LastWords)
 	}
 	fs.forget(f, known)
 }

@@ -153,7 +153,7 @@ func (s *State) Advice() string {
 
 // Status says how often a finding comes back, and whether it may belong to another one.
 func (s *State) Status(f *Finding) string {
-	status := s.repeated(f) + f.Often()
+	status := s.repeated(f) + f.Often() + s.showDoubtful(f)
 	if known := s.mayBeKnown(f); known != nil {
 		return fmt.Sprintf("%s It may be the known finding %s, which only its smallest scenario can show.", status,
 			known.Known)

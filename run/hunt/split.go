@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -23,65 +22,8 @@ func (e *examiner) split(ctx context.Context, f *Finding, needs []string) error 
 	if err := e.runWithout(ctx, f, whole, needs); err != nil {
 		return err
 	}
-	if err := e.restore(ctx, f, needs); err != nil {
-		return err
-	}
 	e.update(func() { f.Split = true })
 	return nil
-}
-
-// restore tests the run whose place a simpler one has taken. It becomes a finding again if it fails
-// with all its faults, but not with only those that the simpler one needs.
-func (e *examiner) restore(ctx context.Context, f *Finding, needs []string) error {
-	var n int
-	var whole *shrink.Candidate
-	var others []string
-	e.locked(func() {
-		if n, others = e.displaced(f, needs); len(others) > 0 {
-			whole, _ = e.scenarioOf(n, f.Anomalies[0]) // nil if its directory is gone
-		}
-	})
-	if whole == nil {
-		return nil
-	}
-	for c := range whole.Without(others) {
-		c.What = fmt.Sprintf("whether its faults explain run %d", n)
-		_, t, err := e.sample(ctx, f, c, once)
-		if err != nil || t.found > 0 {
-			return err
-		}
-		_, t, err = e.sample(ctx, f, shrink.Change{Scenario: whole.Scenario, What: c.What}, mostly)
-		if err != nil || t.found < confirm {
-			return err
-		}
-		e.update(func() { e.separate(f, n, t.share()) })
-	}
-	return nil
-}
-
-// displaced returns the run that has shown a finding first, and those of its faults that the
-// finding does not need. There are none if a finding has started from that run.
-func (fs findings) displaced(f *Finding, needs []string) (n int, others []string) {
-	if f.Anomalies[0] == checker.CrashedNode && causes.NameAnError(f.LastWords) { // that names its cause
-		return 0, nil
-	}
-	for _, n := range f.Runs {
-		seen := fs.state.Seen[n]
-		if f.repeatable(seen) && seen.After <= f.After && !seen.Fixed && causes.Subset(needs, seen.Has) {
-			return n, besides(causes.Strongest(seen.until(f.Anomalies[0])), needs)
-		}
-	}
-	return 0, nil
-}
-
-// separate makes a run of a finding the start of a new one, which comes back in this share of runs.
-func (fs findings) separate(f *Finding, n int, share float64) {
-	if !fs.state.fresh(n) { // another finding has taken it meanwhile
-		return
-	}
-	own := fs.open(f.Anomalies[0], n)
-	own.Share, f.Runs = share, slices.DeleteFunc(f.Runs, func(run int) bool { return run == n })
-	fs.o.Say("run %d needs more faults than %s, so it becomes %s", n, f.Name, own.Name)
 }
 
 // once asks for a few runs, until one of them finds the anomaly.
@@ -131,11 +73,15 @@ func (f *Finding) untested(seen *sighting) []string {
 	if f.Known == "" || seen == nil || f.slow() || !slices.Contains(seen.Anomalies, f.Anomalies[0]) {
 		return nil
 	}
-	others := besides(causes.Strongest(seen.until(f.Anomalies[0])), f.Needs)
-	if causes.Subset(others, f.Tested) {
-		return nil
+	if others := f.others(seen); !causes.Subset(others, f.Tested) {
+		return others
 	}
-	return others
+	return nil
+}
+
+// others returns the faults that a run has had before the anomaly, and its finding does not need.
+func (f *Finding) others(seen *sighting) []string {
+	return besides(causes.Strongest(seen.until(f.Anomalies[0])), f.Needs)
 }
 
 // besides returns the traits that have none of the effects that a finding needs.

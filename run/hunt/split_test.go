@@ -1,9 +1,11 @@
 package hunt
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"schism/checker"
@@ -91,6 +93,70 @@ func TestExamine_OneAnomaly(t *testing.T) {
 				t.Errorf("the findings need %v, want %v", got, c.want)
 			}
 		})
+	}
+}
+
+// A cut loses writes. In a later run, only a cut of another node after a disk error does.
+func TestExamine_FurtherFaults(t *testing.T) {
+	const cut = "{partition: [n1, rest], for: 1s}"
+	const mixed = "{disk-error: {at: n2, call: write}, for: 1s}, {partition: [n2, rest], for: 2s}"
+	for name, c := range map[string]struct {
+		loses        func(kinds []string) bool // with a cut of n2
+		want, status string
+	}{
+		"another cause":  {func(kinds []string) bool { return len(kinds) == 2 }, "[[partition] [disk-error partition]]", ""},
+		"the same cause": {func([]string) bool { return true }, "[[partition]]", ""},
+		"it does not come back": {func([]string) bool { return false }, "[[partition]]",
+			" It may not explain run 2, which also had disk-error."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := seenIn(t, buggy(func(s *scenario.Scenario, kind, _ string) string {
+				text, _ := s.Encode()
+				if kind == "partition" && (!bytes.Contains(text, []byte("[n2, rest]")) || c.loses(faults(s))) {
+					return checker.LostWrite
+				}
+				return ""
+			}), cut)
+			examine := func() {
+				if err := h.examiner.examineAll(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+			}
+			examine()
+			see(t, h, buggy(on(checker.LostWrite, "partition")), mixed)
+			first := h.state.Findings[0]
+			if len(h.state.Findings) != 1 || !strings.Contains(h.state.Status(first), "may not explain run 2") {
+				t.Errorf("before the test, the findings are %v: %s", described(h.state), h.state.Status(first))
+			}
+			examine()
+			var got [][]string
+			for _, f := range h.state.Findings {
+				got = append(got, f.Needs)
+			}
+			if fmt.Sprint(got) != c.want || h.state.showDoubtful(first) != c.status || !first.Examined {
+				t.Errorf("the findings need %v, want %s. Of the first: %s", got, c.want, h.state.Status(first))
+			}
+		})
+	}
+}
+
+// A finding says which of its messages come from another run than the first one.
+func TestExamine_MessagesOfOtherRuns(t *testing.T) {
+	system := buggy(on(checker.LostWrite, "kill"), on(checker.StaleRead, "kill"),
+		func(_ *scenario.Scenario, _, around string) string {
+			return map[string]string{"pause": checker.DirtyRead}[around]
+		})
+	h := seenIn(t, system, "{pause: n1, meanwhile: [{kill: n2, for: 1s}]}")
+	f := h.state.Findings[0]
+	if text := strings.Join(f.Messages(), " "); strings.Contains(text, "another run") {
+		t.Errorf("with one run, the messages are: %s", text)
+	}
+	if err := h.examiner.examineAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"There is a lost-write.", "There is a stale-read.", "In another run: There is a dirty-read."}
+	if !slices.Equal(f.Messages(), want) {
+		t.Errorf("the messages are %q, want %q", f.Messages(), want)
 	}
 }
 

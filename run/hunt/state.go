@@ -129,7 +129,8 @@ type Finding struct {
 	// Control is the change after which the scenario is valid; empty: none is known.
 	Control string `json:"control,omitempty"`
 	// Known is the name of the known finding that it is; empty: it is new. Tested are the other
-	// faults of its runs, which have run without its own.
+	// faults of its runs. If it is known, they have run without its own. If not, a run with them
+	// has also shown it without them.
 	Known  string   `json:"known,omitempty"`
 	Tested []string `json:"tested,omitempty"`
 	// Rejected are the changes that were tried in vain in this stage.

@@ -31,7 +31,8 @@
 //     writes.
 //
 // So a bug that both a partition and a kill can show is two findings. And two bugs with the same
-// anomaly may be one finding if one of them needs all faults of the other.
+// anomaly are one finding if one of them needs all faults of the other, until the hunt has repeated
+// its run.
 package causes
 
 import (
@@ -59,6 +60,8 @@ type Sighting struct {
 	// Fixed runs have given a finding its scenario, and stay with it while they have its faults.
 	// The others move whenever the hunt learns what the findings need.
 	Fixed bool `json:"fixed,omitempty"`
+	// Undecided is true if repetitions could not show whether it needs more than its finding.
+	Undecided bool `json:"undecided,omitempty"`
 	// Lags is true if its final reads waited long for missing writes.
 	Lags bool `json:"lags,omitempty"`
 	// LongOutage is true if it was unavailable with large values. That proof takes minutes.
