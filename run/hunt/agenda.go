@@ -71,6 +71,17 @@ func (s *State) underway() (steps int) {
 	return steps
 }
 
+// ahead counts the steps that go on, and whose findings the hunt can finish sooner than this one.
+// If they shared too few jobs with it, none would be finished.
+func (s *State) ahead(f *Finding) (steps int) {
+	for _, other := range s.Findings {
+		if other.doing != "" && !other.proving() && !f.proving() && s.urgent(other) && s.cost(other) < s.cost(f) {
+			steps++
+		}
+	}
+	return steps
+}
+
 // outranked reports whether a free finding is worth ending the repetitions of this one.
 func (s *State) outranked(f *Finding) bool {
 	if f.proving() { // it keeps no other finding waiting

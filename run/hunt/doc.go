@@ -86,7 +86,8 @@
 // ten minutes if three findings wait. It gets a quarter while all findings are ready or seem to be
 // rare. It examines one finding, and one more for every two of its jobs, besides those that wait
 // for such a proof. It takes the findings that it can finish soonest, and changes to one that is
-// twice as quick. A repetition with an anomaly that no finding has becomes a run of the search.
+// twice as quick. If the jobs become fewer, the slowest findings wait. A repetition with an anomaly
+// that no finding has becomes a run of the search.
 //
 // Up to two of three runs of the search leave out a fault that a finding needs, so that other
 // causes can show. Until the finding is shrunk, that is a fault which all its runs have.

@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -218,4 +219,51 @@ func TestExamine_SideBySide(t *testing.T) {
 	if one, two := took(kill), took(kill, pause); one == 0 || two == 0 || two > one+time.Minute {
 		t.Errorf("one finding is ready after %v, and two are after %v", one, two)
 	}
+}
+
+// A repetition of a lost write meets a stuck system. Only the first such run is worth its proof.
+func TestComeBack_Stalls(t *testing.T) {
+	for _, known := range []bool{false, true} {
+		h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: one, for: 1s}")
+		if h.state.Seen[1].Calm = 2 * time.Second; known {
+			stuck := &Finding{Anomalies: []string{checker.NoRecovery}, Runs: []int{9}, Examined: true}
+			h.state.Findings = append(h.state.Findings, stuck)
+		}
+		var giveUp atomic.Int64
+		h.play = func(_ context.Context, _ *scenario.Scenario, _ string, on *setup) (*checker.Result, error) {
+			giveUp.Store(int64(on.ends.giveUp))
+			return &checker.Result{Verdict: checker.Valid}, nil
+		}
+		if err := h.examiner.examine(t.Context(), h.state.Findings[0]); err != nil {
+			t.Fatal(err)
+		}
+		if got := time.Duration(giveUp.Load()); (got == 9*time.Second) != known {
+			t.Errorf("repetitions give up after %v; the hunt has a stuck system: %t", got, known)
+		}
+	}
+}
+
+// The jobs become fewer while four findings are examined. Those must not share what is left.
+func TestExamine_FewerJobs(t *testing.T) {
+	system := buggy(on("lost-write", "kill"), on("split-brain", "pause"), on("dirty-read", "partition"),
+		on("stale-read", "shutdown"))
+	synctest.Test(t, func(t *testing.T) {
+		h := seenIn(t, system, "{kill: one, for: 1s}", "{pause: one, for: 1s}", "{partition: [one, rest], for: 1s}",
+			"{shutdown: one, for: 1s}")
+		h.jobs.size, h.play = 12, lasting(time.Minute, system)
+		time.AfterFunc(time.Second, func() { h.jobs.change(func() { h.jobs.size = 2 }) })
+		var crowded []string
+		time.AfterFunc(90*time.Second, func() {
+			h.locked(func() {
+				for _, f := range h.state.Findings {
+					if f.doing != "" {
+						crowded = append(crowded, f.Name)
+					}
+				}
+			})
+		})
+		if err := h.examiner.examineAll(t.Context()); err != nil || len(crowded) != 1 {
+			t.Errorf("with one job for repetitions, the hunt examines %v; error: %v", crowded, err)
+		}
+	})
 }

@@ -77,11 +77,11 @@ func (j *jobs) urge(urgency int) {
 func (j *jobs) take(u use) (ok bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	size := j.size
+	size, share := j.size, j.share(u)
 	if u == repeating && j.elastic {
-		size = max(size+size/4, j.taken[searching]+confirm)
+		size, share = max(size+size/4, j.taken[searching]+confirm), max(share, min(confirm, j.taken[searching]/2))
 	}
-	ok = j.taken[u] < j.share(u) && j.taken[searching]+j.taken[repeating] < size
+	ok = j.taken[u] < share && j.taken[searching]+j.taken[repeating] < size
 	if ok {
 		j.taken[u]++
 	}

@@ -215,7 +215,8 @@ func TestJobs_RepetitionsGoAhead(t *testing.T) {
 	for name, c := range map[string]struct {
 		elastic    bool
 		size, want int
-	}{"fixed": {false, 16, 0}, "elastic": {true, 16, 4}, "the size has fallen": {true, 8, confirm}} {
+	}{"fixed": {false, 16, 0}, "elastic": {true, 16, 4}, "the size has fallen": {true, 8, confirm},
+		"after a long overload": {true, 2, confirm}} {
 		j := newJobs(16)
 		for j.take(searching) {
 		}

@@ -180,6 +180,7 @@ func (e *examiner) mustWait(f *Finding) (yield, atOnce bool) {
 		f.Spent, e.since = f.Spent+time.Since(e.since), time.Now()
 		yield = e.state.underway() >= most && e.state.outranked(f)
 		atOnce = yield && 3*e.state.took(e.state.next()) <= e.state.took(f) || e.state.explaining(f) != nil
+		yield = yield || e.state.ahead(f) >= most
 		urgency = e.state.urgency()
 	})
 	e.jobs.urge(urgency)

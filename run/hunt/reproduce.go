@@ -20,6 +20,7 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 	var best *shrink.Candidate
 	var most tally
 	for i := 0; i < len(candidates); i++ {
+		e.locked(func() { e.ends.calm = e.state.patienceOfWaits(f) })
 		s, t, err := e.sample(ctx, f, candidates[i], func(t tally) int {
 			if e.outdone(f) {
 				return 0
@@ -51,6 +52,7 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 	if most.found == 0 && untried { // another run of the finding has better chances
 		return e.cameBack(f, best, most)
 	}
+	e.locked(func() { e.ends.calm = e.state.patienceOfWaits(f) })
 	s, t, err := e.sample(ctx, f, shrink.Change{Scenario: best.Scenario, What: "how rare it is"}, func(t tally) int {
 		if t.found >= confirm {
 			return 0

@@ -133,6 +133,7 @@ func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
 	var proved time.Duration
 	for _, name := range seen.Anomalies {
 		proved = max(proved, stored.ProvedAt(proofOf(r, name)))
+		seen.Calm = max(seen.Calm, stored.LongestCalm(proofOf(r, name)))
 		if has := until(proofOf(r, name)); len(has) < len(seen.Has) {
 			seen.Before[name] = has
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"schism/checker"
 	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/shrink"
 )
@@ -67,7 +68,7 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 			return e.attempt(ctx, f, c)
 		}
 	}
-	if f.Stage == shrinkingFaults && !f.Rechecked {
+	if f.Stage == shrinkingFaults && !f.Rechecked && !(f.stuck() && f.Share == 1) { // its count comes next
 		return e.recheck(ctx, f, now)
 	}
 	has, split := causes.Essential(e.traits(now)), false
@@ -129,10 +130,14 @@ func (s *State) patience(f *Finding) time.Duration {
 // patienceOfWaits returns how long such a run may wait for the system at a time; 0: there is no
 // limit. If the runs with the anomaly never waited so long, this one has met another problem.
 func (s *State) patienceOfWaits(f *Finding) time.Duration {
-	if f.Calm == 0 || f.slow() {
+	calm := f.Calm
+	if first := s.Seen[f.Runs[0]]; f.Share == 0 && first != nil && !s.lacks(checker.NoRecovery) {
+		calm = first.Calm // without a stuck system so far, a long wait may prove the first one
+	}
+	if calm == 0 || f.slow() {
 		return 0
 	}
-	return (2*max(f.Calm, s.Learned.Leader.AfterCut, s.Learned.Pace.Recovery) + 5*time.Second).Round(time.Second)
+	return (2*max(calm, s.Learned.Leader.AfterCut, s.Learned.Pace.Recovery) + 5*time.Second).Round(time.Second)
 }
 
 // took returns how long a run needs to show a finding; 0: that is unknown.

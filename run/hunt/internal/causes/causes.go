@@ -54,6 +54,7 @@ type Sighting struct {
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt
 	Took      time.Duration     `json:"took,omitempty"`       // until it had shown its anomalies
+	Calm      time.Duration     `json:"calm,omitempty"`       // its longest wait for a fault or for those
 	Recipe    string            `json:"recipe,omitempty"`     // of the whole run
 	// Before has the traits up to an anomaly, if other faults struck after it.
 	Before map[string][]string `json:"before,omitempty"`
