@@ -44,13 +44,16 @@ func (r *run) checkLists(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, r.bounds.ready)
 	defer cancel()
 	lists, err := l.Wrong(ctx, members, members)
+	if err != nil {
+		return &final.ListError{Err: fmt.Errorf("%w; each node must answer cluster.members.list, also a follower", err)}
+	}
 	for _, node := range slices.Sorted(maps.Keys(lists)) {
-		if err == nil && !slices.Equal(lists[node], slices.Sorted(slices.Values(members))) {
-			err = fmt.Errorf("%s lists the members [%s], but they are %s; check cluster.members.list and id", node,
-				strings.Join(lists[node], ", "), strings.Join(members, ", "))
+		if !slices.Equal(lists[node], slices.Sorted(slices.Values(members))) {
+			return &final.ListError{Err: fmt.Errorf("%s lists the members [%s], but they are %s; check "+
+				"cluster.members.list and id", node, strings.Join(lists[node], ", "), strings.Join(members, ", "))}
 		}
 	}
-	return err
+	return nil
 }
 
 // disagreement describes two members whose lists differ, or returns "".

@@ -38,8 +38,8 @@
 //     time-outs. After eight good runs, a single bad one is not enough for that (learn.go).
 //   - Which faults and workloads test nothing. If more than a third of their runs are vacuous, only
 //     one run in 16 may still have them. The same holds for disks that can fail, if the system does
-//     not start on them, for adding a removed node, if the system refuses that, and for a workload
-//     whose requests get wrong answers.
+//     not start on them, for adding a removed node, if the system refuses that, for a workload
+//     whose requests get wrong answers, and for changes of members, if the nodes list none.
 //   - With which values below vary the system gets stuck four times as often as with the others.
 //     They keep a quarter of their runs (stucksettings.go).
 //   - Which workloads are invalid at full speed. They wait until each recipe has had a turn.

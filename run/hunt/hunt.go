@@ -76,7 +76,7 @@ type hunt struct {
 	running  map[int]string     // the recipes of the runs of the groups that go on; empty until one is drawn
 	stopped  []int              // the next run of each group that has given its job away
 	drawings map[string]drawing // by the name and the place of the finding
-	noted    []string           // the kinds of notes that it has repeated
+	noted    []string           // the kinds of notes and errors that it has said
 	failures int                // runs of the search in a row without a verdict
 }
 

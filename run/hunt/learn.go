@@ -3,9 +3,11 @@ package hunt
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"schism/checker"
@@ -14,6 +16,7 @@ import (
 	"schism/nemesis"
 	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/draw"
+	"schism/run/internal/final"
 	"schism/scenario"
 	"schism/workload"
 )
@@ -37,6 +40,8 @@ type experience struct {
 	// vacuous because of it.
 	Used   map[string]int `json:"used,omitempty"`
 	InVain map[string]int `json:"in_vain,omitempty"`
+	// Errors has the last error of those whose runs did not start, because the scenario is wrong.
+	Errors map[string]string `json:"errors,omitempty"`
 	// Stuck says with which values of the settings below vary the system gets stuck.
 	Stuck stuckCounts `json:"stuck,omitempty"`
 	// Failing has the workloads that were invalid at full speed, without a failure.
@@ -120,18 +125,47 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result, ease int) {
 }
 
 // learnStart notes whether a run has failed before its first operation, and why. The requests of
-// one workload may be wrong. Or a system does not start on disks that can fail, which half of all
-// runs would have.
+// one workload may be wrong, or the list of members. Or a system does not start on disks that can
+// fail, which half of all runs would have.
 func (l *experience) learnStart(s *scenario.Scenario, past *history.History, failure error) {
 	if _, wrong := errors.AsType[*clients.TrialError](failure); wrong {
-		countOne(&l.Used, s.Workload.Name)
-		countOne(&l.InVain, s.Workload.Name)
+		l.cannotStart(failure, s.Workload.Name)
+	} else if _, wrong := errors.AsType[*final.ListError](failure); wrong {
+		l.cannotStart(failure, memberChanges...)
 	} else if s.Nemesis.OnDisk() {
 		countOne(&l.Used, draw.Disks)
 		if failure != nil && len(past.Operations) == 0 {
 			countOne(&l.InVain, draw.Disks)
 		}
 	}
+}
+
+// cannotStart notes that an error has kept a run with some workloads or faults from starting.
+func (l *experience) cannotStart(failure error, names ...string) {
+	if l.Errors == nil {
+		l.Errors = make(map[string]string)
+	}
+	for _, name := range names {
+		countOne(&l.Used, name)
+		countOne(&l.InVain, name)
+		l.Errors[name] = firstLine(failure)
+	}
+}
+
+// doubtOfScenario names what the hunt has left out because of such errors, if anything.
+func (l *experience) doubtOfScenario() (text string) {
+	var errs []string
+	names := make(map[string][]string)
+	for _, name := range l.seldomUsed() {
+		if why := l.Errors[name]; why != "" {
+			errs, names[why] = union(errs, []string{why}), append(names[why], name)
+		}
+	}
+	for _, why := range errs {
+		text += fmt.Sprintf(" The hunt has hardly tested %s, because such runs do not start: %s.",
+			checker.ShowList(names[why]), why)
+	}
+	return strings.TrimSpace(text)
 }
 
 // learnRejoins notes whether a run has added a removed node again in vain. Some systems never take

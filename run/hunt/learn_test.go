@@ -15,6 +15,8 @@ import (
 	"schism/clients"
 	"schism/cluster"
 	"schism/history"
+	"schism/run/hunt/internal/draw"
+	"schism/run/internal/final"
 	"schism/run/internal/memory"
 	"schism/scenario"
 )
@@ -258,4 +260,30 @@ func TestLearnRejoins(t *testing.T) {
 			t.Errorf("%s: the doubt is %q", name, s.Doubt())
 		}
 	}
+}
+
+// Only the leader lists the members. That costs the changes of members, and nothing else.
+func TestHunt_WrongLists(t *testing.T) {
+	in := few(t, store, "kill", "power-loss", "add", "remove", "replace")
+	synctest.Test(t, func(t *testing.T) {
+		h, state, whole := &hunt{Space: in, o: options(t, 1)}, &State{For: 3 * time.Minute, Seed: 1}, 0
+		h.o.Say = func(format string, args ...any) { whole += strings.Count(fmt.Sprintf(format, args...), "the log") }
+		h.play = func(_ context.Context, s *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
+			time.Sleep(time.Second)
+			if s.Nemesis.ChangesMembers() || len(s.Layout().Spares) > 0 {
+				return nil, fmt.Errorf("%w\nread the log", &final.ListError{Err: errors.New("n2 shows no list")})
+			}
+			return &checker.Result{Verdict: checker.Valid}, os.MkdirAll(dir, 0o755)
+		}
+		if err := h.run(t.Context(), state); err != nil {
+			t.Fatal(err)
+		}
+		const want = "The hunt has hardly tested add, remove and replace, because such runs do not start: n2 shows no list."
+		if wasted, all := state.wastedRuns(); wasted > all/10 || !strings.HasPrefix(state.Doubt(), want) || whole != 1 {
+			t.Errorf("%d of %d runs proved nothing, and %d errors were whole. %s", wasted, all, whole, state.Doubt())
+		}
+		if state.Learned.futile(draw.Disks) {
+			t.Error("the hunt blames the disks")
+		}
+	})
 }

@@ -234,8 +234,8 @@ func showRuns(runs []int) string {
 // Doubt says why a hunt does not show that the system is sound, even without a finding. It is empty
 // if there is no such reason.
 func (s *State) Doubt() string {
-	all := append(slices.Clone(s.Gaps), s.doubtOfRuns(), s.doubtOfWaits(), s.Learned.Leader.doubt(),
-		s.Learned.Stuck.doubt(), s.doubtOfPanics())
+	all := append(slices.Clone(s.Gaps), s.Learned.doubtOfScenario(), s.doubtOfRuns(), s.doubtOfWaits(),
+		s.Learned.Leader.doubt(), s.Learned.Stuck.doubt(), s.doubtOfPanics())
 	return strings.TrimSpace(strings.Join(slices.DeleteFunc(all, func(one string) bool { return one == "" }), " "))
 }
 

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
 	"schism/checker"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/logline"
 	"schism/run/hunt/internal/draw"
 	"schism/scenario"
 )
@@ -114,10 +116,22 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	if failures >= mostFailures {
 		return nil, fmt.Errorf("%d runs in a row had no verdict; the last one: %w", mostFailures, err)
 	} else if err != nil {
-		h.o.Say("! run %d has no verdict: %v", n, err)
+		h.sayError(n, err)
 	}
 	h.judged(n, earlier, r)
 	return r, nil
+}
+
+// sayError says why a run has no verdict. Only the first error of a kind keeps all its lines.
+func (h *hunt) sayError(n int, err error) {
+	text, kind := err.Error(), logline.Kind(firstLine(err))
+	h.locked(func() {
+		if slices.Contains(h.noted, kind) {
+			text = firstLine(err)
+		}
+		h.noted = union(h.noted, []string{kind})
+	})
+	h.o.Say("! run %d has no verdict: %s", n, text)
 }
 
 // historyOf returns the history of a run so far. It is empty if the clients have not begun.

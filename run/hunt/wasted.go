@@ -62,9 +62,8 @@ func (s *State) noteWaste(n int, one *scenario.Scenario, r *checker.Result, fail
 // and what to change.
 func explainWaste(s *scenario.Scenario, r *checker.Result, failure error) (cause, why, advice string) {
 	if r == nil {
-		why, _, _ = strings.Cut(failure.Error(), "\n")
-		return "the run ended with an error", why, "Run its scenario.yaml to see the whole error. If the cluster is " +
-			"only slow to start, raise cluster.ready.within or lower --jobs."
+		return "the run ended with an error", firstLine(failure), "Run its scenario.yaml to see the whole error. If " +
+			"the cluster is only slow to start, raise cluster.ready.within or lower --jobs."
 	}
 	if r.Verdict == checker.Unknown {
 		cause = "a check could not decide"
@@ -88,7 +87,7 @@ func explainWaste(s *scenario.Scenario, r *checker.Result, failure error) (cause
 	case waitsInVain(r):
 		return waitedInVain, why, "Name the time-outs of the system under timeouts, check the leader command, " +
 			"or lower --jobs."
-	case slices.Contains([]string{"add", "remove", "replace"}, culprit):
+	case slices.Contains(memberChanges, culprit):
 		return changeInVain, why, "Try the change in a run without other faults. If it works there, the system may " +
 			"be stuck in an earlier change."
 	case culprit != "":
@@ -96,6 +95,13 @@ func explainWaste(s *scenario.Scenario, r *checker.Result, failure error) (cause
 	}
 	return "the clients did not meet the faults, or a fault was missing", why, "Add clients or client.spares, or " +
 		"lower --jobs. docs/verdicts.md explains each reason."
+}
+
+var memberChanges = []string{"add", "remove", "replace"}
+
+func firstLine(err error) string {
+	line, _, _ := strings.Cut(err.Error(), "\n")
+	return strings.TrimSuffix(line, ":")
 }
 
 // waitsInVain reports whether a condition or a selector has waited for the system in vain.

@@ -86,7 +86,8 @@ func trials(kind workload.Kind, queue string, now time.Time) []Trial {
 	justNow := func(did string, v history.Value) string { return fmt.Sprintf("%s was %s just now", v, did) }
 	unwritten := key + " was never written, so its value is null"
 	second := history.Int(7) // without a separator, the two values still make a number
-	appended := fmt.Sprintf("%s and %s were appended just now, so the list must have both", value(0), second)
+	appended := fmt.Sprintf("%s and %s were appended just now, so the list must have both, with a separator",
+		value(0), second)
 	switch model {
 	case history.ModelCASRegister:
 		cas := func(key string, from, to history.Value) workload.Op {

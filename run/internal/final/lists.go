@@ -28,6 +28,12 @@ type Lists struct {
 	MayRejoin func(node string) bool
 }
 
+// ListError is the error of a run whose nodes did not list each other when they had started.
+type ListError struct{ Err error }
+
+func (e *ListError) Error() string { return e.Err.Error() }
+func (e *ListError) Unwrap() error { return e.Err }
+
 // Wrong waits until each of some nodes lists exactly the members. It returns the last lists if they
 // do not, and an error if a node has shown none.
 func (l Lists) Wrong(ctx context.Context, nodes, members []string) (lists map[string][]string, err error) {
