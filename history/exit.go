@@ -44,6 +44,8 @@ var (
 		logline.Segfault)
 	// abortWords are those of a program that gives up on purpose.
 	abortWords = lazy.Regexp(`^(panic: |SIGABRT: )|panicked at|(?i:assertion\b.*\bfailed)`)
+	// fatalWords are those of a line that a program logs before it calls abort.
+	fatalWords = lazy.Regexp(`(?i)\bfatal\b|\[crit(ical)?\]`)
 	// settingWords name a mistake of the user. Many programs panic for that, too.
 	settingWords = lazy.Regexp(`(?i)\b(flags?|options?|arguments?|settings?|usage|(environment|env) var\w*|` +
 		`config(uration)? file|(invalid|bad|missing|no) config\w*|(load|pars|read)\w* (the )?config\w*|` +
@@ -75,7 +77,8 @@ func (x Exit) RuntimeError() bool { return strings.HasPrefix(x.Words, "panic: ru
 // there by chance, unless it announces the end.
 func (x Exit) Reason() string {
 	switch {
-	case x.Signal == 0, abortWords().MatchString(x.Words), logline.Abort(x.Words) != "", logline.NamesFunction(x.Words):
+	case x.Signal == 0, abortWords().MatchString(x.Words), logline.Abort(x.Words) != "", logline.NamesFunction(x.Words),
+		syscall.Signal(x.Signal) == syscall.SIGABRT && fatalWords().MatchString(x.Words):
 		return x.Words
 	case syscall.Signal(x.Signal) == syscall.SIGSEGV:
 		return logline.Segfault

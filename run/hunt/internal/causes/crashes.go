@@ -16,6 +16,8 @@ var (
 	// Quoted text after a space is a value. In a line of JSON, it follows a colon.
 	values    = lazy.Regexp(` "[^"]*"| '[^']*'|[\w.-]*[\d/][\w./-]*`)
 	plainWord = lazy.Regexp(`[A-Za-z]{3,}`)
+	// Some programs have one message for all causes, and a number for each.
+	errorCode = lazy.Regexp(`\b(?:error |(?:errno|code)[:=]? ?)(-?\d{1,5})(?:$|[\s,)])`)
 	// Any bug can end like this. A wrong index or pointer also fails in other words at each place
 	// that uses it.
 	vague      = lazy.Regexp(`runtime error|NullPointer|Segmentation fault`)
@@ -31,7 +33,7 @@ func LastWords(r *checker.Result) (all []string) {
 }
 
 // crashReasons returns the beginning of each node's last words, without numbers, paths and values.
-// It leaves out those that name no cause.
+// It keeps the code of an error, and leaves out the words that name no cause.
 func crashReasons(lastWords []string) (reasons []string) {
 	const enough = 12
 	for _, line := range lastWords {
@@ -42,7 +44,11 @@ func crashReasons(lastWords []string) (reasons []string) {
 		} else if logline.Abort(line) != "" { // it may begin with the long signature of a function
 			reasons = append(reasons, strings.Join(words, " "))
 		} else if complaint().MatchString(line) {
-			reasons = append(reasons, strings.Join(words[:min(len(words), enough)], " "))
+			words = words[:min(len(words), enough)]
+			if code := errorCode().FindStringSubmatch(line); code != nil {
+				words = append(words, code[1])
+			}
+			reasons = append(reasons, strings.Join(words, " "))
 		}
 	}
 	return reasons

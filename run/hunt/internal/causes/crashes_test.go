@@ -63,6 +63,11 @@ func TestSameCrash_Signals(t *testing.T) {
 		{exit(abort, "Segmentation fault in ack"), assertion("term > 0"), false, true},
 		{exit(segfault, "compacting"), exit(0, "error reading record 102"), false, true},
 		{exit(segfault, "dial failed"), exit(segfault, "not the leader"), true, false},
+		{exit(abort, "fatal: raft error -10"), exit(abort, "fatal: raft error -10"), true, true},
+		{exit(abort, "fatal: raft error -10"), exit(abort, "fatal: raft error -22"), false, true},
+		{exit(abort, "[critical] failed with code 5 at 7"), exit(abort, "[critical] failed with code 5 at 9"), true, true},
+		{exit(0, "ERROR 4711 no log"), exit(0, "ERROR 4712 no log"), true, true},
+		{exit(0, "error 10:31:07 no log"), exit(0, "error 11:02:44 no log"), true, true},
 		{exit(abort, "dial failed"), assertion("term > 0"), false, false},
 	} {
 		if same, sure := SameCrash(c.a, c.b); same != c.same || sure != c.sure {
