@@ -4,4 +4,8 @@
 set -e
 docker image inspect debian:bookworm-slim >/dev/null 2>&1 && exit
 docker pull debian:bookworm-slim && exit
-mmdebstrap --variant=minbase bookworm - | docker import - debian:bookworm-slim
+# Through a pipe, a failure would leave an empty image.
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+mmdebstrap --variant=minbase bookworm - >"$folder/debian.tar"
+docker import "$folder/debian.tar" debian:bookworm-slim
