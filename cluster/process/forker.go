@@ -7,6 +7,7 @@ import (
 
 	"schism/cluster/internal/daemon"
 	"schism/internal/child"
+	"schism/internal/timerslack"
 )
 
 // forker starts processes from a single thread that lives as long as they do. On Linux, a child is
@@ -18,6 +19,7 @@ func newForker() forker {
 	f := make(forker)
 	go func() {
 		runtime.LockOSThread() // never unlocked, so the thread ends with this goroutine
+		timerslack.OfThread()
 		for job := range f {
 			job()
 		}

@@ -21,6 +21,7 @@ import (
 	"schism/checker"
 	"schism/history"
 	"schism/internal/pending"
+	"schism/internal/timerslack"
 	"schism/run"
 )
 
@@ -41,6 +42,7 @@ func execute(args []string) int {
 		// A closed pipe must not kill a command before it has removed its cluster. With signal.Ignore,
 		// the nodes would ignore SIGPIPE too.
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+		timerslack.OfProcess()
 	}
 	ctx, closed := context.WithCancelCause(ctx)
 	defer closed(nil)
