@@ -38,8 +38,20 @@ func (r *run) ready(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("the cluster did not become ready: %w; the nodes' logs are in %s/nodes", err, r.dir)
 	}
+	r.awaitJoins(ctx)
 	r.log.Printf("%s, %v after the start of the cluster", state, time.Since(r.began).Round(time.Millisecond))
 	return nil
+}
+
+// awaitJoins gives nodes that join by themselves the time for their next attempt. The first node
+// serves without them, but a fault would strike a cluster that cannot fail over yet.
+func (r *run) awaitJoins(ctx context.Context) {
+	const limit = 5 * time.Second
+	joining, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	if err := r.watch.AwaitJoined(joining); err != nil && ctx.Err() == nil {
+		r.log.Printf("! %v; the clients begin anyway", err)
+	}
 }
 
 // connect prepares the system and its clients, and notes how long the system needed to start. That

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"schism/checker"
 	"schism/clients"
@@ -14,6 +15,7 @@ import (
 	"schism/history"
 	"schism/run/internal/observer"
 	"schism/scenario"
+	"schism/systems"
 )
 
 // addressed is a cluster of running nodes that only have addresses.
@@ -67,6 +69,35 @@ func TestRun_NodeNeverReady(t *testing.T) {
 			t.Errorf("got %v", err)
 		}
 	})
+}
+
+// joiner is a system that n1 leads, and that n2 joins at a time.
+type joiner struct {
+	systems.System
+	joins time.Time
+}
+
+func (j joiner) Status(_ context.Context, n cluster.Node) (systems.Status, error) {
+	if n.Name == "n1" {
+		return systems.Status{Role: history.Role{Role: "leader", Leader: "n1"}}, nil
+	}
+	return systems.Status{Role: history.Role{Role: "follower"}, Leaderless: time.Now().Before(j.joins)}, nil
+}
+
+// A run waits for a node that joins by itself, but not for long.
+func TestRun_NodeJoinsLate(t *testing.T) {
+	for joins, want := range map[time.Duration]time.Duration{0: 0, 3 * time.Second: 3, time.Hour: 5} {
+		synctest.Test(t, func(t *testing.T) {
+			r, began := unready(t), time.Now()
+			r.watch = observer.New(observer.Config{System: joiner{joins: began.Add(joins)}, Cluster: r.cluster,
+				Nodes: r.s.Nodes()})
+			r.health = r.newMonitor()
+			go r.watch.Watch(t.Context())
+			if err := r.ready(t.Context()); err != nil || time.Since(began)/time.Second != want {
+				t.Errorf("n2 joins after %v, and the run begins after %v; error: %v", joins, time.Since(began), err)
+			}
+		})
+	}
 }
 
 // Two leaders at the start may be a mistake in the scenario, unless it has worked before.

@@ -44,6 +44,9 @@ type Status struct {
 	// CommitUnknown says that a new leader has not yet learned what the leaders before it had
 	// committed, so that Commit may be too low (Raft paper, section 8).
 	CommitUnknown bool
+	// Leaderless says that the node knows no leader, although it would name one as a follower. A
+	// system with terms need not set it.
+	Leaderless bool
 }
 
 // Costly is an optional interface of a Leader whose Status is expensive. PollEvery is the interval

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"gopkg.in/yaml.v3"
@@ -131,6 +132,7 @@ func (a *able) Settles() bool { return a.asks.Settled != nil || !a.Commands().Se
 type led struct {
 	able
 	refusals refusals
+	named    atomic.Bool // a follower has named the leader
 }
 
 var (
@@ -156,11 +158,15 @@ func (l *led) Status(ctx context.Context, n cluster.Node) (systems.Status, error
 	role := history.Role{Role: "follower", Leader: leader}
 	if leader == n.Name {
 		role.Role = "leader"
+	} else if leader != "" {
+		l.named.Store(true)
 	}
+	names := l.named.Load() || l.asks.Leader != nil && l.asks.Leader.Leads == nil
+	status := systems.Status{Role: role, Leaderless: names && err == nil && leader == ""}
 	if l.refusals.means(n.Name, role, err) {
 		err = nil
 	}
-	return systems.Status{Role: role}, err
+	return status, err
 }
 
 // leader returns the leader as the node sees it, or "".

@@ -71,6 +71,17 @@ func TestStatus(t *testing.T) {
 	}
 }
 
+// A command that prints nothing on a node may do so on all followers, until one has named the leader.
+func TestStatus_Leaderless(t *testing.T) {
+	system := Give(described{leader: "whoami"}).(systems.Leader)
+	for i, output := range []string{"", "n2", "", "n1", ""} {
+		s, err := system.Status(t.Context(), cluster.Node{Name: "n2", Cluster: shell{output: output}})
+		if err != nil || s.Leaderless != (i == 4) {
+			t.Errorf("answer %d, %q: got %+v and the error %v", i+1, output, s, err)
+		}
+	}
+}
+
 // A command without a result must not look like a node that lost everything.
 func TestState(t *testing.T) {
 	system := Give(described{leader: "whoami", state: "dump"}).(systems.State)

@@ -32,6 +32,18 @@ func (o *Observer) CaughtUp(ctx context.Context) (best Recovery, err error) {
 	return best, err
 }
 
+// AwaitJoined waits until no node says that it knows no leader.
+func (o *Observer) AwaitJoined(ctx context.Context) error {
+	return o.await(ctx, "every node to know the leader", func(seen map[string]sighting) bool {
+		for _, s := range seen {
+			if s.status.Leaderless {
+				return false
+			}
+		}
+		return true
+	})
+}
+
 // Answered reports whether the node has answered after that time.
 func (o *Observer) Answered(node string, since time.Time) bool {
 	if !o.Polls(node) {
