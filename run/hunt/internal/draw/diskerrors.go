@@ -28,22 +28,26 @@ func (l Lessons) aimAtCalls(list steps) {
 	})
 }
 
+// leastCalls is more than the starts of nodes make of one kind of call in a run.
+const leastCalls = 20
+
 // often reports whether runs have shown a call more often than the starts of nodes explain. Those
 // may write much, but a log that is written with calls has a write for each fsync.
 func (l Lessons) often(call string) bool {
-	const least = 20
-	return l.perRun(call) >= max(least, l.perRun(cluster.CallFsync)/5)
+	return l.perRun(call) >= max(leastCalls, l.perRun(cluster.CallFsync)/5)
 }
 
 // perRun returns how often a run makes a call to the files that get it most.
 func (l Lessons) perRun(call string) (most int) {
 	for _, m := range l.Moments {
 		if strings.HasPrefix(m.Call, call+" ") {
-			most = max(most, m.Count/max(1, m.Runs))
+			most = max(most, m.perRun())
 		}
 	}
 	return most
 }
+
+func (m Moment) perRun() int { return m.Count / max(1, m.Runs) }
 
 // withRestarts restarts the nodes that have had a disk error, before the steps wait for them. A
 // correct node may refuse to write until then, and the restart shows what the error has left on its

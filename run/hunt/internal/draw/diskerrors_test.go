@@ -1,8 +1,11 @@
 package draw
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/nemesis"
 	"schism/run/internal/census"
@@ -71,5 +74,25 @@ func TestWithRestarts(t *testing.T) {
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s became %q, want %q", given, got, want)
 		}
+	}
+}
+
+// Each busy file has errors at both kinds of nodes, and the leader fails before these restart.
+func TestSkippedEntries(t *testing.T) {
+	l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: 400 * time.Millisecond}}
+	for call, count := range map[string]int{"write log": 9000, "write state": 800, "write snap": 90, "unlink a": 900} {
+		l.Moments = append(l.Moments, Moment{Kind: census.Kind{Call: call, Count: count}, Runs: 2, After: true})
+	}
+	var got []string
+	steps := byRecipe(t, surveyed(t, store, everything...), "skipped-entries", l, 1).Nemesis[0].Steps
+	for i, s := range steps {
+		if f, errs := s.Fault.(*nemesis.DiskError); errs {
+			got = append(got, fmt.Sprint(f.Files, " ", *s.Selectors()[0], ", then ", steps[i+1].Fault))
+		}
+	}
+	want := []string{"log followers, then kill: leader", "log leader, then kill: leader",
+		"state followers, then kill: leader", "state leader, then kill: leader"}
+	if slices.Sort(got); !slices.Equal(got, want) {
+		t.Errorf("the errors are %q, want %q", got, want)
 	}
 }

@@ -97,6 +97,9 @@ func inGo() []*Recipe {
 		{Name: "hanging-calls", Scope: Quick, Weight: 8, write: (*episode).hangingCalls,
 			About: "Each kind of disk call that earlier runs have shown hangs once, while leaders or snapshots change. " +
 				"It shows background work that ends in another role or term, or undoes newer work."},
+		{Name: "skipped-entries", Scope: Quick, Weight: 4, Needs: elections, write: (*episode).skippedEntries,
+			About: "A call to each busy file fails, at the followers and then at the leader, and another node takes over " +
+				"before any restart. It shows nodes that go on without an entry which they could not apply."},
 		{Name: "power-losses", Scope: Quick, Weight: 2, write: (*episode).powerLosses, factor: ifSystemIsSlow,
 			About: "Eight short power losses, of one node or of all, and half of them under full load. " +
 				"It shows writes that lack an fsync."},

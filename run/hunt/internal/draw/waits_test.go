@@ -67,7 +67,8 @@ func someCalls() (all []Moment) {
 	for _, call := range []string{"truncate state", "write state"} {
 		all = append(all, Moment{Kind: census.Kind{Call: call, Causes: all[1].Causes}, After: true})
 	}
-	return all
+	return append(all, Moment{Kind: census.Kind{Call: "write log", Count: leastCalls, Causes: []census.Cause{{}}},
+		After: true})
 }
 
 // weightOf returns more runs for the recipes with many choices.
