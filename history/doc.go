@@ -60,6 +60,8 @@
 //   - halted says when and why schism itself ended the run early: at an anomaly, or because no
 //     majority of the nodes was left. The remaining faults then do not count as missing, but a
 //     halted run without an anomaly is vacuous at best.
+//   - noticed has in its error the name of an anomaly that the checks during the run have seen for
+//     the first time, and after which the run went on. No verdict rests on it.
 //   - announced is a failpoint that fired. Its value is what the node reported before the failpoint
 //     acted: failpoint, action, key, index, term, peer, hit, and durable, which says whether the
 //     entry was on that node's disk.

@@ -92,6 +92,10 @@ const Interrupted = "interrupted"
 // anomaly such a run is vacuous at best.
 const Halted = "halted"
 
+// Noticed is the F of a Nemesis event that records when the checks during a run first saw an
+// anomaly after which the run went on. Error has its name. No verdict rests on it.
+const Noticed = "noticed"
+
 // Announced is the F of a Nemesis event that records the announcement of a failpoint. A node sends
 // it when it reaches the failpoint, before the failpoint acts. The value is an Announcement.
 const Announced = "announced"

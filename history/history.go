@@ -43,6 +43,8 @@ type History struct {
 	// not.
 	Interrupted string
 	Halted      *Event // nil: schism did not end the run early
+	// Noticed has the events of that name.
+	Noticed []Event
 	// Torn says what is missing at the end; empty if the history is complete. Operations that were
 	// open there have the outcome Info.
 	Torn   string
@@ -230,6 +232,8 @@ func (c *collector) nemesis(e Event) {
 		c.h.BrokenClient = c.h.BrokenClient || kind == ClientProtocol
 	case Halted:
 		c.h.Halted = &e
+	case Noticed:
+		c.h.Noticed = append(c.h.Noticed, e)
 	case Interrupted:
 		c.h.Interrupted = e.Error
 	case Announced:

@@ -10,6 +10,7 @@ import (
 	"schism/checker/judge"
 	"schism/checker/live"
 	"schism/checker/nodes"
+	"schism/history"
 	"schism/internal/wait"
 )
 
@@ -24,6 +25,8 @@ func (r *run) judgeLive(ctx context.Context, stop func()) {
 		if why := r.stopsAt(a); why != "" && ctx.Err() == nil {
 			r.journal.halt(why)
 			stop()
+		} else if count[a.Name] == 1 && ctx.Err() == nil {
+			_ = r.journal.note(history.Noticed, a.Name) // the clients report a history that cannot be written
 		}
 	})
 	if r.o.Hunt.Sparing {

@@ -68,6 +68,9 @@ func TestRun_StopAt(t *testing.T) {
 			if outcome.Result.Verdict != checker.Invalid || (h.Halted != nil) != stops {
 				t.Errorf("the run is %v, and was halted by %v", outcome.Result.Verdict, h.Halted)
 			}
+			if noticed := len(h.Noticed) == 1 && h.Noticed[0].Error == checker.StaleRead; noticed == stops {
+				t.Errorf("the history has noticed %+v", h.Noticed)
+			}
 		})
 	}
 }

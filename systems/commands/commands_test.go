@@ -71,7 +71,7 @@ func TestStatus(t *testing.T) {
 	}
 }
 
-// A command that prints nothing on a node may do so on all followers, until one has named the leader.
+// A command may print nothing on all followers, unless one of them has named the leader.
 func TestStatus_Leaderless(t *testing.T) {
 	system := Give(described{leader: "whoami"}).(systems.Leader)
 	for i, output := range []string{"", "n2", "", "n1", ""} {

@@ -65,10 +65,10 @@ func (r Run) struck(proof *checker.Anomaly, byName bool) (s *scenario.Scenario, 
 }
 
 // suspectOf returns the name of the fault that the report blames first, or "" if the last fault is
-// the best guess. That is so if the anomaly has stopped the run, unless it is a write that was lost
-// long before a client missed it.
+// the best guess. That is so if the anomaly was seen during the run, unless it is a write that was
+// lost long before a client missed it.
 func suspectOf(s *scenario.Scenario, h *history.History, proof *checker.Anomaly) string {
-	if proof == nil || h.Halted != nil && proof.Name != checker.LostWrite {
+	if proof == nil || (h.Halted != nil || noticedAt(h, proof) != atEnd) && proof.Name != checker.LostWrite {
 		return ""
 	}
 	blamed := judge.Causes(h, *proof)
@@ -131,11 +131,28 @@ func nameOne(fault *nemesis.Step, chosen, nodes []string) {
 	}
 }
 
-// ProvedAt returns when the last operation or crash of a proof was over. It is never if the proof
-// rests on more, as that of a lost write does unless it ends with the operation that missed it.
-func (r Run) ProvedAt(a *checker.Anomaly) (at time.Duration) {
-	const never = math.MaxInt64
-	h := r.past
+// atEnd is later than all faults.
+const atEnd = math.MaxInt64
+
+// ProvedAt returns when a run had shown an anomaly. If it went on afterwards, the final check may
+// have chosen a much later example for its proof.
+func (r Run) ProvedAt(a *checker.Anomaly) time.Duration {
+	return min(noticedAt(r.past, a), endOfProof(r.past, a))
+}
+
+// noticedAt is atEnd for a crash, because later ones may have other errors.
+func noticedAt(h *history.History, a *checker.Anomaly) time.Duration {
+	for _, e := range h.Noticed {
+		if a != nil && e.Error == a.Name && a.Name != checker.CrashedNode {
+			return e.At()
+		}
+	}
+	return atEnd
+}
+
+// endOfProof returns when the last operation or crash of a proof was over. It is atEnd if the proof
+// rests on more, as that of a lost write does unless it ends with the read that missed it.
+func endOfProof(h *history.History, a *checker.Anomaly) (at time.Duration) {
 	if a != nil && a.Name == checker.CrashedNode {
 		for _, x := range slices.Backward(h.Exits) {
 			if slices.Contains(a.Events, x.Event) {
@@ -145,12 +162,12 @@ func (r Run) ProvedAt(a *checker.Anomaly) (at time.Duration) {
 	}
 	if a == nil || len(a.Ops) == 0 || len(a.Events) > 0 ||
 		a.Name == checker.LostWrite && (len(a.Ops) == 1 || a.Focus != slices.Max(a.Ops)) {
-		return never
+		return atEnd
 	}
 	for _, call := range a.Ops {
 		o := h.Operation(call)
 		if o == nil {
-			return never
+			return atEnd
 		}
 		at = max(at, o.CallTime, o.ReturnTime)
 	}

@@ -114,6 +114,23 @@ func TestStruck_LostWrite(t *testing.T) {
 	}
 }
 
+// A run has gone on after a wrong answer, and its proof quotes a later one.
+func TestStruck_Noticed(t *testing.T) {
+	r := stored(t, "[{sequence: [{pause: n3, for: 1s}, {kill: n1, for: 1s}]}]", "n3", "n1")
+	r.past.Faults[0].Start, r.past.Faults[1].Start = time.Second, 3*time.Second
+	r.past.Operations = []history.Operation{{F: history.Read, Call: 1, CallTime: time.Minute}}
+	r.past.Noticed = []history.Event{{Error: checker.Reordered, Time: int64(2 * time.Second)}}
+	for name, want := range map[string]string{checker.Reordered: "pause", checker.StaleRead: "pause kill"} {
+		c, err := r.Struck(&checker.Anomaly{Name: name, Ops: []int64{1}, Focus: 1}, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(causes.Faults(c.Scenario), " "); got != want {
+			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
+	}
+}
+
 // A run may go on after a crash.
 func TestStruck_Crash(t *testing.T) {
 	r := stored(t, "[{sequence: [{pause: n3, for: 1s}, {kill: n1, for: 1s}]}]", "n3", "n1")
