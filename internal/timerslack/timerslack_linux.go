@@ -2,8 +2,8 @@
 // one interrupt.
 //
 // Go's runtime has a thread that sleeps for 20 µs at a time while any goroutine runs or waits for a
-// processor. A dozen such programs on one machine spend a quarter of their processor time on these
-// timers, and more when the machine is busy. No timer fires early, so no promise of a system
+// processor. A dozen such programs on one machine may spend a quarter of their processor time on
+// these timers, and more when the machine is busy. No timer fires early, so no promise of a system
 // changes.
 package timerslack
 
