@@ -333,10 +333,11 @@ func (m *mover) listed(ctx context.Context, in bool) (proved bool, seen string) 
 	others := m.Roster.with(member)
 	asked := slices.DeleteFunc(m.Roster.with(member, leaving), func(node string) bool { return node == m.node })
 	witnesses := make(chan witness, len(asked))
+	asker := &mover{Env: m.Env, node: m.node} // late answers outlive this call, and move resets m
 	for _, node := range asked {
 		go func() {
-			list, err := m.Members.List(ctx, m.at(node))
-			if err != nil || !list[node] || !m.shows(list, in) {
+			list, err := asker.Members.List(ctx, asker.at(node))
+			if err != nil || !list[node] || !asker.shows(list, in) {
 				list = nil
 			}
 			witnesses <- witness{node, list}
