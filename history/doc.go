@@ -23,7 +23,8 @@
 //     the file of that call.
 //   - active: it is in place.
 //   - proof: bit says whether it had a measurable effect, and proof how that was measured. If it
-//     had none, a code may say why.
+//     had none, a code may say why. From then on, met has the files of the calls that it has made
+//     fail or hang.
 //   - end: schism undoes it.
 //   - healed: bit says whether it is provably gone.
 //

@@ -30,6 +30,8 @@ type Fault struct {
 	Step string `json:"step,omitempty"`
 	// File is that of the disk call for which the step before has waited, or its new name in a rename.
 	File string `json:"file,omitempty"`
+	// Met has the file of each node's first call that the fault itself has made fail or hang.
+	Met []string `json:"met,omitempty"`
 
 	// Targets are the nodes that each selector chose when the fault struck: {"leader": ["n1"]}.
 	Targets map[string][]string `json:"targets,omitempty"`

@@ -90,6 +90,9 @@ func (f FaultLife) Resolved() Fault {
 		if e.Nodes != nil {
 			all.Nodes = e.Nodes
 		}
+		if e.Met != nil {
+			all.Met = e.Met
+		}
 		if e.Effects != nil {
 			all.Effects = e.Effects
 		}

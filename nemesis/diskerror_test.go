@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"schism/cluster"
+	"schism/history"
 )
 
 // erringWorld is a world in which only n1 makes calls to its disk, from a time on.
@@ -64,6 +65,10 @@ func TestDiskError(t *testing.T) {
 			rec := playIn(t.Context(), t, env, fixedLeader("n2"), "nemesis: [{at: 1s, disk-error: {at: [n1, n3]}}]")
 			if got := rec.lives()[1]; !slices.Equal(got, []string{"start", "active", c.proof, "end", "healed=true"}) {
 				t.Errorf("%s: %v", name, got)
+			}
+			if last, _ := history.FaultOf(rec.events[len(rec.events)-1]); slices.Equal(last.Met, []string{"log"}) !=
+				(c.calls != never) {
+				t.Errorf("%s: it has met %v", name, last.Met)
 			}
 			if env.Restarted("n1") != c.restarted || env.Restarted("n3") || !w.runs("n1") {
 				t.Errorf("%s: n1 was restarted: %t; kills: %v", name, env.Restarted("n1"), w.kills)

@@ -415,6 +415,9 @@ func (l *life) record(kind history.Kind, phase history.Phase, bit *bool, proof s
 		f = l.facts
 		f.ID, f.Phase, f.Text, f.Step = l.id, phase, l.text, l.place
 	}
+	if s, ok := l.strike.(interface{ met() []string }); ok {
+		f.Met = s.met()
+	}
 	if phase == history.FaultProof && !*bit {
 		f.Code, f.Bypass = l.code, strictyaml.Mask(l.bypass.way)
 	}

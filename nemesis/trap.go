@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"schism/clock"
 	"schism/cluster"
+	"schism/configs/strictyaml"
 )
 
 // trap waits for a call to the disk of a node. A disk has only one at a time.
@@ -124,6 +126,18 @@ func (s *trappedCalls) Bites(ctx context.Context, _ *Env) (bool, string, error) 
 		}
 	}
 	return false, fmt.Sprintf("%s made no such %s", strings.Join(s.nodes, ", "), s.what.Call), nil
+}
+
+// met returns the file of each call that has fallen into a trap, or its new name in a rename.
+func (s *trappedCalls) met() (files []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, node := range s.nodes {
+		if call, ok := s.caught[node]; ok {
+			files = append(files, strictyaml.Mask(cmp.Or(call.To, call.File)))
+		}
+	}
+	return files
 }
 
 // report says what each node has felt.

@@ -17,8 +17,19 @@ const filesPrefix = "files."
 // Files returns a trait for each kind of file at whose calls the faults of a scenario strike.
 func Files(s *scenario.Scenario) (traits []string) {
 	s.Nemesis.Each(func(step *nemesis.Step) {
-		if m := step.Until.Moment(); m != nil && m.Files != "" && m.Files != "*" {
-			traits = append(traits, filesPrefix+m.Files)
+		add := func(files string) {
+			if files != "" && files != "*" {
+				traits = append(traits, filesPrefix+files)
+			}
+		}
+		if m := step.Until.Moment(); m != nil {
+			add(m.Files)
+		}
+		switch f := step.Fault.(type) {
+		case *nemesis.DiskError:
+			add(f.Files)
+		case *nemesis.DiskHang:
+			add(f.Files)
 		}
 	})
 	slices.Sort(traits)

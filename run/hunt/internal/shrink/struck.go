@@ -32,7 +32,8 @@ func Load(dir history.RunDir) (r Run, err error) {
 
 // Struck returns the scenario of a run without the faults that had not struck when an anomaly was
 // proved, or when the run ended if proof is nil. They cannot be a cause. With byName, faults of
-// `one` name the node that they struck. Waits for disk calls name the files that they met.
+// `one` name the node that they struck. Waits for disk calls, and faults of such calls, name the
+// files that they met.
 func (r Run) Struck(proof *checker.Anomaly, byName bool) (*Candidate, error) {
 	s, suspect, err := r.struck(proof, byName)
 	if err != nil {
@@ -95,6 +96,7 @@ func (d *draft) keepStruck(h *history.History, end time.Duration, byName bool) {
 			if ok && p.i > 0 {
 				nameFiles((*p.list)[p.i-1].Until.Moment(), fault.File, h.Header.Nodes)
 			}
+			aimAtFiles(p.step().Fault, fault.Met, h.Header.Nodes)
 			if !ok && p.step().Fault != nil {
 				late = append(late, p.step())
 			} else if ok && byName {
@@ -117,6 +119,28 @@ func nameFiles(m *nemesis.Moment, file string, nodes []string) {
 	}
 	if m.Hit <= 1 || cmp.Or(m.Before, m.After) == cluster.CallRename {
 		m.Files, m.Hit = logline.Glob(file, nodes...), 0
+	}
+}
+
+// aimAtFiles does the same for a fault that lets the next call to any file fail or hang, if all its
+// nodes met one kind of file. That is mostly the log, and an error elsewhere would seldom come back.
+func aimAtFiles(fault nemesis.Fault, met, nodes []string) {
+	kinds := make([]string, len(met))
+	for i, file := range met {
+		kinds[i] = logline.Glob(file, nodes...)
+	}
+	if kinds = slices.Compact(kinds); len(kinds) != 1 || kinds[0] == "." {
+		return
+	}
+	switch f := fault.(type) {
+	case *nemesis.DiskError:
+		if f.Files == "" && !f.Held && max(f.Hit, f.Times) <= 1 {
+			f.Files = kinds[0]
+		}
+	case *nemesis.DiskHang:
+		if f.Files == "" && !f.Held && f.Hit <= 1 {
+			f.Files = kinds[0]
+		}
 	}
 }
 

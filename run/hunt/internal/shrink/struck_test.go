@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/nemesis"
 	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
@@ -28,7 +29,7 @@ func stored(t *testing.T, schedule string, struck ...string) Run {
 	}
 	for i, p := range s.Nemesis.Faults(s.Workload.Duration)[:len(struck)] {
 		fault := history.Fault{ID: i + 1, Phase: history.FaultStart, Step: p.Place(), File: "snap/12-345.db",
-			Targets: map[string][]string{"one": {struck[i]}}}
+			Met: []string{"wal/7.log", "wal/8.log"}, Targets: map[string][]string{"one": {struck[i]}}}
 		if _, err := rec.Record(history.Event{Process: history.Nemesis, Kind: history.Invoke, F: p.What.Fault.Kind(),
 			Value: history.Encode(fault)}); err != nil {
 			t.Fatal(err)
@@ -179,5 +180,28 @@ func TestStruck_Files(t *testing.T) {
 		if got := left.Scenario.Nemesis[0].Steps[0].Until.String(); got != want {
 			t.Errorf("%s becomes %s, want %s", moment, got, want)
 		}
+	}
+}
+
+// So does a fault of one call, and its cause then needs these files.
+func TestStruck_FilesOfFaults(t *testing.T) {
+	for fault, want := range map[string][]string{
+		"disk-error: {at: all}":              {"files.wal/*.log"},
+		"disk-hang: {at: all}, for: 1s":      {"files.wal/*.log"},
+		"disk-error: {at: all, files: 'w*'}": {"files.w*"},
+		"disk-error: {at: all, hit: 2}":      nil,
+		"disk-error: {at: all, times: 2}":    nil,
+	} {
+		left, err := stored(t, "[{sequence: [{"+fault+"}]}]", "n2").Struck(nil, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := causes.Files(left.Scenario); !slices.Equal(got, want) {
+			t.Errorf("%s needs %v, want %v", fault, got, want)
+		}
+	}
+	var twoKinds nemesis.DiskError
+	if aimAtFiles(&twoKinds, []string{"wal/7.log", "db"}, nil); twoKinds.Files != "" {
+		t.Errorf("an error that met two kinds of files aims at %s", twoKinds.Files)
 	}
 }
