@@ -216,3 +216,24 @@ func TestRun_CrashInRecoveryCheck(t *testing.T) {
 		wantCrash(t, outcome, "n1 exited unexpectedly while the check recovery paused n")
 	})
 }
+
+// A hunt's run does not wait minutes for a system whose node exits at each start.
+func TestRun_HurriesAfterExit(t *testing.T) {
+	for hurry, short := range map[time.Duration]bool{0: false, 3 * time.Second: true} {
+		virtually(t, hurry.String(), func(t *testing.T) {
+			o, began := inMemory(t), time.Now()
+			o.Hunt.Hurry = hurry
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+				return restarting{m, func(c *memory.Cluster, node string) {
+					c.Exit(node, segfault)
+					c.Break(memory.StopsServing)
+				}}
+			})
+			outcome, _ := mustRun(t.Context(), t, cutLeader(t, "nemesis=[{at: 1s, for: 1s, kill: n3}]"), o)
+			wantCrash(t, outcome, "n3 exited unexpectedly")
+			if took := time.Since(began); took < 30*time.Second != short {
+				t.Errorf("the run took %v", took)
+			}
+		})
+	}
+}

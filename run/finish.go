@@ -14,6 +14,7 @@ import (
 	"schism/checker/liveness"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/wait"
 	"schism/run/internal/final"
 	"schism/run/internal/health"
 	"schism/scenario"
@@ -29,12 +30,17 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 	if r.o.Hunt.Hurry > 0 && r.endsInLongOutage(asked) {
 		r.journal.halt("because it has found " + checker.Unavailable)
 	}
+	asked, leave := context.WithCancel(asked)
+	defer leave()
 	reading, stop := r.impatient(asked)
 	defer stop()
 	ctx, cancel := r.patience(reading)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { r.log.Printf("interrupted; next: check") })()
 	restorer{r.base, r.journal, r.wallClocks()}.restore(ctx, r.watch.Present())
+	if r.o.Hunt.Hurry > 0 {
+		go r.leaveAfterExit(asked, leave)
+	}
 	process, err := r.settleMembers(ctx, process)
 	if err != nil {
 		return err
@@ -56,6 +62,16 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		err = errors.Join(err, r.journal.recordInterrupt("during the last reads"))
 	}
 	return err
+}
+
+// leaveAfterExit ends the last waits of a hunt's run soon if a node has exited and stays down. The
+// system may need that node, and a run with such an exit cannot prove that it is stuck.
+func (r *run) leaveAfterExit(ctx context.Context, leave func()) {
+	wait.Once(ctx, func() bool { return r.health.Gone(ctx) != nil }, func() {
+		if wait.For(ctx, 2*r.o.Hunt.Hurry) {
+			leave()
+		}
+	})
 }
 
 // awaitRecovery waits until the system serves again, or the wait could add little.

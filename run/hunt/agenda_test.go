@@ -7,24 +7,6 @@ import (
 	"schism/run/hunt/internal/draw"
 )
 
-// A run of the search stops at the anomaly of a rare finding, which needs a better scenario.
-func TestWrongAnswers(t *testing.T) {
-	for name, c := range map[string]struct {
-		finding Finding
-		goesOn  bool
-	}{
-		"it is new":        {Finding{}, true},
-		"it has come back": {Finding{Share: 0.5, Missed: 5}, true},
-		"it is rare":       {Finding{Missed: confirm}, false},
-	} {
-		c.finding.Anomalies = []string{"stale-read"}
-		s := State{Findings: []*Finding{&c.finding}}
-		if got := s.wrongAnswers(); (len(got) > 0) != c.goesOn {
-			t.Errorf("%s: runs go on after %v", name, got)
-		}
-	}
-}
-
 func TestUrgency(t *testing.T) {
 	for name, c := range map[string]struct {
 		finding *Finding

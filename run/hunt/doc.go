@@ -48,8 +48,9 @@
 //     Disk errors strike the calls that are frequent.
 //
 // A run may end at its first anomaly. If that is in its last reads, it does not wait for a stuck
-// system. It goes on after a wrong answer that a finding already has, unless that finding is rare
-// (verdicts.go). A run that ends early skips episodes and moments, which get their turn back.
+// system. It may go on after an anomaly that a finding already has (verdicts.go), but it waits only
+// briefly for a node that exits at each start. A run that ends early skips episodes and moments,
+// which get their turn back.
 //
 // # How a finding is examined
 //

@@ -219,22 +219,25 @@ func TestRanked(t *testing.T) {
 	}
 }
 
-// An anomaly that no run can avoid must not end the runs.
+// A known anomaly must not end all runs, and a new one must end its run.
 func TestLooksPast(t *testing.T) {
-	known := func(needs ...string) []*Finding { return []*Finding{{Stage: shrinkingSettings, Needs: needs}} }
+	const loss, stale = checker.LostWrite, checker.StaleRead
 	for name, c := range map[string]struct {
-		state State
-		want  [2]bool // by the seed of the run
+		finding Finding
+		want    [2][]string // by the seed of the run
 	}{
-		"needs unknown": {State{Findings: []*Finding{{}}}, [2]bool{}},
-		"avoidable":     {State{Findings: known("kill")}, [2]bool{true, false}},
-		"unavoidable":   {State{Findings: known()}, [2]bool{true, true}},
-		"at full speed": {State{Findings: []*Finding{{Has: []string{"load"}}}}, [2]bool{true, true}},
-		"ignored":       {State{Ignore: []string{"stale-read"}}, [2]bool{true, true}},
+		"it is new":        {Finding{}, [2][]string{{stale}, {stale}}},
+		"it has come back": {Finding{Share: 0.5, Missed: 5}, [2][]string{{stale}, {stale}}},
+		"it is rare":       {Finding{Missed: confirm}, [2][]string{}},
+		"avoidable":        {Finding{Stage: counting, Needs: []string{"kill"}}, [2][]string{{loss, stale}, {stale}}},
+		"unavoidable":      {Finding{Stage: counting}, [2][]string{{loss, stale}, {loss, stale}}},
+		"at full speed":    {Finding{Has: []string{"load"}}, [2][]string{{loss, stale}, {loss, stale}}},
 	} {
+		c.finding.Anomalies = []string{loss, stale}
+		s := State{Ignore: []string{checker.G1a}, Findings: []*Finding{&c.finding}}
 		for seed, want := range c.want {
-			if got := c.state.looksPast(&scenario.Scenario{Seed: uint64(seed)}); got != want {
-				t.Errorf("%s, seed %d: got %v", name, seed, got)
+			if got := s.looksPast(&scenario.Scenario{Seed: uint64(seed)}); !slices.Equal(got, append(s.Ignore, want...)) {
+				t.Errorf("%s, seed %d: runs go on after %v", name, seed, got)
 			}
 		}
 	}

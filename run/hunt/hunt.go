@@ -164,8 +164,8 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		o.Hunt.Played = on.played
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
 		h.locked(func() {
-			o.StopOnAnomaly = !h.state.looksPast(s) && draw.LastRecipe(s.Nemesis) != draw.Failovers
-			o.Hunt.Known, o.Hunt.Hurry = h.state.wrongAnswers(), h.state.Learned.usualRecovery(s)
+			o.StopOnAnomaly = draw.LastRecipe(s.Nemesis) != draw.Failovers
+			o.Hunt.Known, o.Hunt.Hurry = h.state.looksPast(s), h.state.Learned.usualRecovery(s)
 		})
 	} else {
 		o.StopAt, o.GiveUp, o.Hunt.Guess = on.ends.anomaly, on.ends.giveUp, on.ends.guess

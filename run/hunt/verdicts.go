@@ -159,25 +159,21 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	return seen
 }
 
-// wrongAnswers returns the anomalies of the findings after which a system works as before. No run
-// of the search stops at one: a bug that any election shows would cost many recipes their turn.
-// But a rare finding waits for a better run, which may get stuck for minutes if it goes on.
-func (s *State) wrongAnswers() (all []string) {
+// looksPast returns the anomalies after which a run of the search goes on, because they would hide
+// others and cost many recipes their turn. These are the ignored ones, and those of a finding that
+// no run can avoid. If a finding needs faults, runs go on after its wrong answers. After a crash, an
+// outage or a loss, the system can take minutes to end a run, so only every second run goes on. A
+// rare finding waits for a better run, which therefore stops.
+func (s *State) looksPast(run *scenario.Scenario) []string {
+	all := slices.Clone(s.Ignore)
 	for _, f := range s.Findings {
-		if !f.rare() {
-			all = union(all, f.Anomalies)
+		past := causes.OnlyLoad(f.Has) || f.Stage > shrinkingFaults && (len(f.Needs) == 0 || run.Seed%2 == 0)
+		for _, name := range f.Anomalies {
+			if breaks := name == checker.CrashedNode || name == checker.Unavailable || isLoss(name); past ||
+				!breaks && !f.rare() {
+				all = append(all, name)
+			}
 		}
 	}
-	return slices.DeleteFunc(all, func(name string) bool {
-		return name == checker.CrashedNode || name == checker.Unavailable || isLoss(name)
-	})
-}
-
-// looksPast reports whether a run of the search goes on after any anomaly. That may be a known one,
-// which would hide others. But a broken system can take minutes to end a run, so half of the runs
-// stop, if later ones can avoid what is known.
-func (s *State) looksPast(run *scenario.Scenario) bool {
-	return len(s.Ignore) > 0 || slices.ContainsFunc(s.Findings, func(f *Finding) bool {
-		return causes.OnlyLoad(f.Has) || f.Stage > shrinkingFaults && (len(f.Needs) == 0 || run.Seed%2 == 0)
-	})
+	return all
 }

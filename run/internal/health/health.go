@@ -100,7 +100,7 @@ func (m *Monitor) Back(ctx context.Context, node string) error {
 // did before the first fault, or lists other members than the rest. The error names one that has
 // exited, for which it is no use to wait.
 func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
-	if err := m.gone(ctx); err != nil {
+	if err := m.Gone(ctx); err != nil {
 		return "", err
 	}
 	m.noteRecovery(true)
@@ -108,12 +108,12 @@ func (m *Monitor) recovered(ctx context.Context) (missing string, err error) {
 	// Many nodes crash a moment after their restart, when this wait has begun.
 	up, stop := context.WithCancel(ctx)
 	defer stop()
-	go wait.Once(up, func() bool { return m.gone(up) != nil }, stop)
+	go wait.Once(up, func() bool { return m.Gone(up) != nil }, stop)
 	late := m.notFollowing(up) // ranks second, because a time-out between two polls also sets it
 	if late == "" && !m.Unserved() {
 		late = m.notReady(up)
 	}
-	if err := m.gone(ctx); err != nil {
+	if err := m.Gone(ctx); err != nil {
 		return "", err
 	}
 	missing = cmp.Or(m.notResumed(m.at(reads), m.at(writes)), late)
@@ -135,8 +135,8 @@ func (m *Monitor) United(ctx context.Context) bool {
 	return serves && !m.harmed && !m.Disturbed() && m.notFollowing(ctx) == "" && ctx.Err() == nil
 }
 
-// gone reports a member that has exited by itself, and is still down.
-func (m *Monitor) gone(ctx context.Context) error {
+// Gone reports a member that has exited by itself, and is still down.
+func (m *Monitor) Gone(ctx context.Context) error {
 	for _, node := range m.Observer.Present() {
 		if m.Crashed(node) && m.Observer.Exited(ctx, node) {
 			return fmt.Errorf("%s has exited", node)

@@ -6,7 +6,8 @@ import "time"
 // Hunt changes how a run is checked and how it ends. The zero value changes nothing.
 type Hunt struct {
 	// Hurry limits the last reads of a run that has nothing more to prove: it has ended at its
-	// anomaly, has proved an outage with large values, or no write has ever succeeded.
+	// anomaly, has proved an outage with large values, or no write has ever succeeded. A run with a
+	// node that has exited and stays down gets twice as long.
 	Hurry time.Duration
 	// Known has the anomalies at which Options.StopOnAnomaly does not stop.
 	Known []string
