@@ -64,9 +64,10 @@ func (q *queue) setHolds() (err error) {
 			q.holds[l.source] = &hold{most: l.Hold, resets: l.Reset, kept: make(map[flow]bool)}
 		}
 	}
+	table := sync.OnceValues(tcpSockets)
 	for source, h := range q.holds {
 		if h.most > 0 && !wanted[source] {
-			err = errors.Join(err, q.endHold(h))
+			err = errors.Join(err, q.endHold(h, table))
 		}
 	}
 	return err
@@ -74,12 +75,15 @@ func (q *queue) setHolds() (err error) {
 
 // endHold returns all packets. They are the next ones of their connections, so a socket that is
 // still open takes them.
-func (q *queue) endHold(h *hold) error {
-	sockets, err := tcpSockets()
+func (q *queue) endHold(h *hold, table func() (string, error)) (err error) {
 	for f, kept := range h.kept {
-		if kept && established(sockets, f) {
+		if !kept {
+			continue
+		}
+		var sockets string
+		if sockets, err = table(); established(sockets, f) {
 			h.seen.Delivered++
-		} else if kept {
+		} else {
 			h.seen.Closed++
 		}
 	}
@@ -90,7 +94,8 @@ func (q *queue) endHold(h *hold) error {
 	return err
 }
 
-// tcpSockets returns the kernel's table of the sockets in the namespace of this thread.
+// tcpSockets returns the kernel's table of the sockets in the namespace of this thread. That
+// is slow, because the kernel walks the sockets of the whole machine for it.
 func tcpSockets() (string, error) {
 	v4, err := os.ReadFile("/proc/thread-self/net/tcp")
 	v6, err6 := os.ReadFile("/proc/thread-self/net/tcp6")
@@ -116,7 +121,7 @@ func (q *queue) countHeld() (map[netip.Addr]cluster.Held, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	held := make(map[netip.Addr]cluster.Held)
-	table := sync.OnceValues(tcpSockets) // the kernel walks the sockets of the whole machine for it
+	table := sync.OnceValues(tcpSockets)
 	for source, h := range q.holds {
 		seen := h.seen
 		for f, kept := range h.kept {
