@@ -215,7 +215,7 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	case e.ends.guess && seemsToHave(one.result, t.wanted),
 		hasty && slices.Contains(e.state.news(one.result), t.wanted):
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
-	case t.add(one.result, e.state.news(one.result)):
+	case t.add(one.result, e.anomaliesFor(f, one)):
 		t.longest = max(t.longest, one.took)
 		if stored, err := shrink.Load(history.RunDir(one.dir)); err == nil {
 			t.calm = max(t.calm, stored.LongestCalm(proofOf(one.result, t.wanted)))
@@ -238,6 +238,20 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 		return e.addRun(one.dir, one.result)
 	}
 	return os.RemoveAll(one.dir)
+}
+
+// anomaliesFor returns the anomalies of a repetition that count for its finding.
+func (e *examiner) anomaliesFor(f *Finding, one trial) []string {
+	all, beyond := e.state.news(one.result), false
+	e.locked(func() { beyond = e.state.causes().BeyondEarlyReads(f.asCause()) })
+	if !beyond {
+		return all
+	}
+	past, err := history.Load(history.RunDir(one.dir).History())
+	if err == nil && slices.Contains(causes.EarlyReads(past, one.result), checker.LostWrite) {
+		return nil
+	}
+	return all
 }
 
 // sample is repeat for a scenario that the finding may adopt, which it returns. Its runs end as

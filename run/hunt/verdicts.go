@@ -144,6 +144,7 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 			seen.Resends = append(seen.Resends, name)
 		}
 	}
+	seen.Early = causes.EarlyReads(past, r)
 	for before := n - earlier; before < n; before++ {
 		seen.Earlier = append(seen.Earlier, before)
 	}

@@ -17,6 +17,8 @@
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
 //   - If the system has sent a write again, and it took effect twice, the faults do not matter.
+//   - If clients have only seen unanswered writes that vanish, the name of the anomaly and the
+//     files do not matter. Such a finding explains no loss of an acknowledged write.
 //   - If a system does not come back, its nodes mostly repeat an error, or log a new one after
 //     the last fault. Two runs with only different errors have different causes, and so has a run
 //     without any. An outage in such a run has the same cause.
@@ -50,6 +52,7 @@ type Sighting struct {
 	Repeats   []string          `json:"repeats,omitempty"`    // the errors of the nodes that did not come back
 	Once      bool              `json:"once,omitempty"`       // they have not gone on logging those
 	Resends   []string          `json:"resends,omitempty"`    // the anomalies for which IsResend holds
+	Early     []string          `json:"early,omitempty"`      // see EarlyReads
 	Has       []string          `json:"has,omitempty"`        // the traits of its scenario
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt
@@ -152,13 +155,19 @@ func (fs Findings) Cause(anomaly string, in *Sighting) int {
 	for i, f := range fs.All {
 		explains := f.Explains(anomaly, in.LastWords, in.Until(anomaly)) && f.mayClaim(anomaly, in) &&
 			!fs.mayHide(f, anomaly, in)
-		explains = explains || fs.resembles(f, anomaly, in) || fs.SameResend(f, anomaly, in)
-		explains = explains && !fs.stuckOtherwise(f, anomaly, in) && !fs.otherValues(f, anomaly, in)
+		explains = explains || fs.resembles(f, anomaly, in) || fs.SameResend(f, anomaly, in) ||
+			fs.sameEarlyRead(f, anomaly, in)
+		explains = explains && !fs.differs(f, anomaly, in) && !fs.otherValues(f, anomaly, in)
 		if explains && (best < 0 || slices.Compare(rank(f), rank(fs.All[best])) > 0) {
 			best = i
 		}
 	}
 	return best
+}
+
+// differs reports whether an anomaly has another cause than a finding, whatever the faults are.
+func (fs Findings) differs(f Finding, anomaly string, in *Sighting) bool {
+	return fs.stuckOtherwise(f, anomaly, in) || fs.losesMore(f, anomaly, in)
 }
 
 // stuckOtherwise reports whether a system has not come back in a run, and repeats other errors
@@ -224,8 +233,11 @@ func (fs Findings) resembles(f Finding, anomaly string, in *Sighting) bool {
 func (fs Findings) Same(i int, has []string) int {
 	f := fs.All[i]
 	for k, other := range fs.All {
-		if k == i || !other.known() || len(f.Runs) > 0 && fs.stuckOtherwise(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
+		if k == i || !other.known() || len(f.Runs) > 0 && fs.differs(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
 			continue
+		}
+		if fs.readsEarly(f) && fs.readsEarly(other) && other.Fits(has) {
+			return k
 		}
 		explained := func(anomaly string) bool { return other.Explains(anomaly, f.LastWords, has) }
 		sameFaults := Subset(OfFaults(has), other.Needs)
@@ -354,7 +366,7 @@ func (fs Findings) Odds(i int) int {
 	}
 	for _, other := range fs.All {
 		if other.known() && slices.ContainsFunc(slices.Concat(other.Shows, other.Aliases), f.hasSymptom) &&
-			!fs.stuckOtherwise(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
+			!fs.differs(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
 			return 4 * odds // a second one only shows that this symptom has many causes
 		}
 	}

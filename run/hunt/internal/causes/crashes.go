@@ -12,7 +12,8 @@ import (
 
 var (
 	// Other last lines may be chance.
-	complaint = lazy.Regexp(`(?i)panic|fatal|err|exception|assert|fail|corrupt|invalid|not\b|segmentation`)
+	complaint = lazy.Regexp(`(?i)panic|fatal|err|exception|assert|fail|corrupt|invalid|n[o']t\b|segmentation|` +
+		`unable|unexpected|missing|illegal|mismatch|broken`)
 	// Quoted text after a space is a value. In a line of JSON, it follows a colon.
 	values    = lazy.Regexp(` "[^"]*"| '[^']*'|[\w.-]*[\d/][\w./-]*`)
 	plainWord = lazy.Regexp(`[A-Za-z]{3,}`)

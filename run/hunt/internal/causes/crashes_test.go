@@ -22,6 +22,7 @@ func TestExplains_Crash(t *testing.T) {
 		{"panic: no entry 12", "panic: the snapshot is empty", "kill", false},
 		{`{"level":"fatal","ts":1.5,"msg":"no log"}`, `{"level":"fatal","ts":2.5,"msg":"no log"}`, "partition", true},
 		{`{"level":"fatal","ts":1.5,"msg":"no log"}`, `{"level":"fatal","ts":2.5,"msg":"no lock"}`, "kill", false},
+		{"F> can't start: Unexpected end of file", "F> can't start: no snapshot", "kill", false},
 		{"became follower", "sent a heartbeat", "kill", true},
 		{"became follower", "became follower", "partition", false},
 		{"panic: index out of range [4]", "panic: slice bounds out of range [4:2]", "kill", true},
