@@ -98,7 +98,7 @@ func (e *episode) atMoment(m Moment, strikeAt striker) steps {
 	if lasted >= time.Second {
 		absence = e.busy(absence)
 	}
-	if cause.Maintained {
+	if cause.Maintained && !(alone && kindOf(provoker).Form.Class == nemesis.StopsNodes) {
 		absence = join(absence, e.maintenance(e.leaderOr(nemesis.All, 100)))
 	}
 	trigger.End = provoker.Name

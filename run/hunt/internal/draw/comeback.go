@@ -51,7 +51,10 @@ func (e *episode) comeback() steps {
 // fallingBehind writes a wait during which the log grows fast, once the other nodes write. That is
 // seldom enough for a snapshot, so they then do their maintenance.
 func (e *episode) fallingBehind() steps {
-	if e.elects && e.canRaiseLoad() { // the node may have led
+	switch {
+	case len(e.base.Nodes()) == 1:
+		return nil
+	case e.elects && e.canRaiseLoad(): // the node may have led
 		return join(e.untilWritten(), e.manyMissed(), e.maintenance(nemesis.Leader))
 	}
 	return join(e.manyMissed(), e.maintenance(nemesis.All))

@@ -168,7 +168,7 @@ func (s *Space) add(k nemesis.Kind) {
 		switch one := s.withFault(sample(string(formOf(k)), random)); {
 		case one == nil:
 			continue
-		case k.Form.Class == nemesis.StrainsLinks && len(one.Nodes()) == 1: // it has no links
+		case (k.Form.Class == nemesis.StrainsLinks || k.Name == "transfer") && len(one.Nodes()) == 1: // it has no peer
 		case one.Nemesis.OnDisk():
 			s.ofDisks = append(s.ofDisks, k)
 		default:

@@ -32,7 +32,7 @@ workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, ti
 	var spaces []*Space
 	for _, set := range [][]string{
 		{"cluster.nodes=3"}, {"cluster.nodes=5"}, {"cluster.nodes=3", "cluster.spares=1", "workload.retry=same-identity"},
-		{"cluster.nodes=4"},
+		{"cluster.nodes=4"}, {"cluster.nodes=1"},
 	} {
 		spaces = append(spaces, surveyOf(t, Base{Text: []byte(text), Set: set}))
 	}
@@ -61,7 +61,7 @@ workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, ti
 // someCalls returns disk calls of maintenance, of a recovery and of an election.
 func someCalls() (all []Moment) {
 	for _, c := range []census.Cause{{Fault: "maintain: {}"}, {Fault: "kill: one", Lasted: time.Second, Recovery: true},
-		{Fault: "partition: [leader, rest]"}} {
+		{Fault: "partition: [leader, rest]"}, {Fault: "kill: all", Lasted: time.Second, Recovery: true, Maintained: true}} {
 		all = append(all, Moment{Kind: census.Kind{Call: "rename new", Causes: []census.Cause{c}}, After: true})
 	}
 	for _, call := range []string{"truncate state", "write state"} {
