@@ -102,10 +102,19 @@ func (w *writer) rejoins(list steps) (may bool) {
 
 func (c *changer) survivesLoss() bool { return c.members-c.doubtful >= FewestNodes }
 
+// dispensable returns a node without which a change can go on. That is mostly the leader, unless no
+// other node takes over from it.
+func (c *changer) dispensable() nemesis.Selector {
+	if c.aims() && c.lessons.Leader.Known && !c.elects {
+		return nemesis.OneFollower
+	}
+	return c.leaderOr(nemesis.One, 60)
+}
+
 // next returns a change that is possible now, or a step without a fault. A cluster keeps at least
 // two members.
 func (c *changer) next() step {
-	victim := c.leaderOr(nemesis.One, 60)
+	victim := c.dispensable()
 	var options []func() step
 	offer := func(possible bool, weight int, write func() step) {
 		if possible {
@@ -161,7 +170,7 @@ func (c *changer) among(change step) steps {
 	if kind == "pause" && c.can("kill") { // the change may stop or start the frozen node
 		kind = "kill"
 	}
-	victim := c.leaderOr(nemesis.One, 60)
+	victim := c.dispensable()
 	if !ok || c.chance(10) {
 		return during(change)
 	}

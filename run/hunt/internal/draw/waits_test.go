@@ -136,3 +136,23 @@ func (inert) Bites(context.Context, *nemesis.Env) (bool, string, error) {
 }
 
 func (inert) Gone(context.Context, *nemesis.Env) (bool, string, error) { return true, "", nil }
+
+// A system may have a leader that no node replaces. Its removal would look like a bug.
+func TestChanges_FixedLeader(t *testing.T) {
+	const text = `
+name: store
+cluster: {system: memory, nodes: 3, options: {defects: [no-failover]}}
+workload: {name: register, clients: 14, rate: 10/s, timeout: 500ms, watchers: false}
+`
+	s, l := surveyOf(t, Base{Text: []byte(text)}), Lessons{Leader: Leadership{Known: true, Leads: true}}
+	for n := range 6 * *draws {
+		one, err := tryRecipe(t, s, "changes", l, 1+n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		steps := describe(one)
+		if r, _ := runInMemory(t, withStandIns(t, one)); r.Verdict != checker.Valid {
+			t.Errorf("run %d is %v: %.300q\n%s", 1+n, r.Verdict, r.Why, steps)
+		}
+	}
+}
