@@ -13,7 +13,7 @@ type sighting causes.Sighting
 
 func (f *Finding) asCause() causes.Finding {
 	return causes.Finding{Anomalies: f.Anomalies, Has: f.Has, Needs: f.Needs, Shows: f.Shows, Aliases: f.Aliases,
-		LastWords: f.LastWords, Runs: f.Runs, Stage: f.Stage, Examined: f.Examined}
+		LastWords: f.LastWords, Runs: f.Runs, Stage: f.Stage, Examined: f.Examined, Early: f.Early}
 }
 
 // causes returns the findings as they are now, in the same order.

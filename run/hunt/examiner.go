@@ -163,6 +163,7 @@ func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) 
 		}
 		if proved {
 			f.quote(t.last)
+			f.Early = t.early
 		}
 		also()
 	})

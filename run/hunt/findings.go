@@ -60,6 +60,7 @@ func (fs findings) startFrom(f *Finding, n int) {
 	seen.Fixed = true
 	f.Runs, f.Earlier, f.Examined, f.Of = union([]int{n}, f.Runs), seen.Earlier, false, 0
 	f.Lags = seen.Lags && isLoss(f.Anomalies[0]) || seen.LongOutage && f.Anomalies[0] == checker.Unavailable
+	f.Early = slices.Contains(seen.Early, f.Anomalies[0])
 	f.Missed /= 2 // this run may have better chances
 	f.Anomalies = union(f.Anomalies, seen.Anomalies)
 	for _, name := range f.Anomalies {

@@ -39,6 +39,7 @@ type tally struct {
 
 	last   *checker.Result            // of the last run that found the anomaly; nil if its files are gone
 	dir    string                     // of that run
+	early  bool                       // see Finding
 	shows  []string                   // the anomalies of the runs that found it
 	latest map[string]*checker.Result // the last of these runs that had each
 	times  map[string]int             // how many of these runs had each
@@ -209,14 +210,15 @@ func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir string) tr
 // note counts a repetition. It keeps the directory of the last one that proves the anomaly.
 func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	t.runs++
-	old, hasty := *t, e.ends.lag > 0
+	old, hasty, early, beyond := *t, e.ends.lag > 0, one.readsEarly(t.wanted), false
+	e.locked(func() { beyond = e.state.causes().BeyondEarlyReads(f.asCause()) })
 	switch {
-	case one.result == nil:
+	case one.result == nil, early && beyond:
 	case e.ends.guess && seemsToHave(one.result, t.wanted),
 		hasty && slices.Contains(e.state.news(one.result), t.wanted):
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
-	case t.add(one.result, e.anomaliesFor(f, one)):
-		t.longest = max(t.longest, one.took)
+	case t.add(one.result, e.state.news(one.result)):
+		t.longest, t.early = max(t.longest, one.took), early
 		if stored, err := shrink.Load(history.RunDir(one.dir)); err == nil {
 			t.calm = max(t.calm, stored.LongestCalm(proofOf(one.result, t.wanted)))
 		}
@@ -240,18 +242,13 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	return os.RemoveAll(one.dir)
 }
 
-// anomaliesFor returns the anomalies of a repetition that count for its finding.
-func (e *examiner) anomaliesFor(f *Finding, one trial) []string {
-	all, beyond := e.state.news(one.result), false
-	e.locked(func() { beyond = e.state.causes().BeyondEarlyReads(f.asCause()) })
-	if !beyond {
-		return all
+// readsEarly reports whether a repetition has an anomaly only as an early read.
+func (one trial) readsEarly(anomaly string) bool {
+	if one.result == nil || proofOf(one.result, anomaly) == nil {
+		return false
 	}
 	past, err := history.Load(history.RunDir(one.dir).History())
-	if err == nil && slices.Contains(causes.EarlyReads(past, one.result), checker.LostWrite) {
-		return nil
-	}
-	return all
+	return err == nil && slices.Contains(causes.EarlyReads(past, one.result), anomaly)
 }
 
 // sample is repeat for a scenario that the finding may adopt, which it returns. Its runs end as

@@ -3,7 +3,9 @@ package hunt
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -93,6 +95,36 @@ func TestExamine_OneAnomaly(t *testing.T) {
 				t.Errorf("the findings need %v, want %v", got, c.want)
 			}
 		})
+	}
+}
+
+// A kill drops a write that was read too early, and a power loss drops acknowledged ones.
+func TestExamine_EarlyReads(t *testing.T) {
+	system := func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+		r, err := atEnd(func([]string) bool { return true })(ctx, s, dir, on)
+		if err != nil || r.Verdict == checker.Valid || slices.Contains(faults(s), "power-loss") {
+			return r, err
+		}
+		first := int64(len(faults(s))) // each has one event
+		r.Anomalies[0].Ops, r.Anomalies[0].Focus = []int64{first, first + 1}, -1
+		past, err := os.ReadFile(history.RunDir(dir).History())
+		for i, event := range []string{`1,"type":"invoke","f":"write"`, `2,"type":"invoke","f":"read"`,
+			`2,"type":"ok","f":"read"`} {
+			past = fmt.Appendf(past, `{"index":%d,"time":1000000000,"process":%s,"key":"x","value":1}`+"\n",
+				first+int64(i), event)
+		}
+		return r, errors.Join(err, os.WriteFile(history.RunDir(dir).History(), past, 0o644))
+	}
+	h := seenIn(t, system, "{kill: all, for: 1s}", "{power-loss: all, for: 1s}")
+	if err := h.examiner.examineAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, f := range h.state.Findings {
+		got = append(got, fmt.Sprint(f.Needs, f.Early))
+	}
+	if want := []string{"[kill] true", "[kill power-loss] false"}; !slices.Equal(got, want) {
+		t.Errorf("the findings are %v, want %v", got, want)
 	}
 }
 

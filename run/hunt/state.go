@@ -81,6 +81,8 @@ type Finding struct {
 	// Lags is true if its first run waited long for replicas: before it called their writes lost, or
 	// before it called the system unavailable, because large values may have been on their way.
 	Lags bool `json:"lags,omitempty"`
+	// Early is true if the run in its folder misses only writes that were seen, but never answered.
+	Early bool `json:"early,omitempty"`
 	// LastWords are those of the nodes that crashed, if one of its anomalies is a crash.
 	LastWords []string `json:"last_words,omitempty"`
 	// Suspect names the fault that its proof points to. If its scenario lacks it, the last one is.

@@ -87,6 +87,7 @@ type Finding struct {
 	Runs     []int
 	Stage    int // from stage 1 on, its needs are known
 	Examined bool
+	Early    bool
 }
 
 func (f Finding) known() bool { return f.Stage > 0 }
@@ -155,19 +156,14 @@ func (fs Findings) Cause(anomaly string, in *Sighting) int {
 	for i, f := range fs.All {
 		explains := f.Explains(anomaly, in.LastWords, in.Until(anomaly)) && f.mayClaim(anomaly, in) &&
 			!fs.mayHide(f, anomaly, in)
-		explains = explains || fs.resembles(f, anomaly, in) || fs.SameResend(f, anomaly, in) ||
-			fs.sameEarlyRead(f, anomaly, in)
-		explains = explains && !fs.differs(f, anomaly, in) && !fs.otherValues(f, anomaly, in)
+		explains = explains || fs.resembles(f, anomaly, in) || fs.SameResend(f, anomaly, in) || f.sameEarlyRead(anomaly, in)
+		explains = explains && !fs.stuckOtherwise(f, anomaly, in) && !fs.otherValues(f, anomaly, in) &&
+			!f.losesMore(anomaly, in)
 		if explains && (best < 0 || slices.Compare(rank(f), rank(fs.All[best])) > 0) {
 			best = i
 		}
 	}
 	return best
-}
-
-// differs reports whether an anomaly has another cause than a finding, whatever the faults are.
-func (fs Findings) differs(f Finding, anomaly string, in *Sighting) bool {
-	return fs.stuckOtherwise(f, anomaly, in) || fs.losesMore(f, anomaly, in)
 }
 
 // stuckOtherwise reports whether a system has not come back in a run, and repeats other errors
@@ -233,11 +229,13 @@ func (fs Findings) resembles(f Finding, anomaly string, in *Sighting) bool {
 func (fs Findings) Same(i int, has []string) int {
 	f := fs.All[i]
 	for k, other := range fs.All {
-		if k == i || !other.known() || len(f.Runs) > 0 && fs.differs(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
+		if k == i || !other.known() || len(f.Runs) > 0 && fs.stuckOtherwise(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
 			continue
 		}
-		if fs.readsEarly(f) && fs.readsEarly(other) && other.Fits(has) {
+		if other.Early && f.Early && other.Fits(has) {
 			return k
+		} else if other.Early && fs.BeyondEarlyReads(f) {
+			continue
 		}
 		explained := func(anomaly string) bool { return other.Explains(anomaly, f.LastWords, has) }
 		sameFaults := Subset(OfFaults(has), other.Needs)
@@ -366,7 +364,7 @@ func (fs Findings) Odds(i int) int {
 	}
 	for _, other := range fs.All {
 		if other.known() && slices.ContainsFunc(slices.Concat(other.Shows, other.Aliases), f.hasSymptom) &&
-			!fs.differs(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
+			(f.Early || !other.Early) && !fs.stuckOtherwise(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
 			return 4 * odds // a second one only shows that this symptom has many causes
 		}
 	}

@@ -42,31 +42,20 @@ func isEarlyRead(h *history.History, a checker.Anomaly) bool {
 	return seen && unanswered && (missed && !acknowledged || a.Name == checker.Reordered) // that has the older write too
 }
 
-// readsEarly reports whether the first anomaly of a finding is an early read.
-func (fs Findings) readsEarly(f Finding) bool {
-	if len(f.Runs) == 0 {
-		return false
-	}
-	first := fs.Seen(f.Runs[0])
-	return first != nil && slices.Contains(first.Early, f.Anomalies[0])
-}
-
 // sameEarlyRead reports whether a finding and an anomaly of a run with its faults are early reads.
 // Files and settings only decide whether a fault meets such a write, and so does a harsher fault.
-func (fs Findings) sameEarlyRead(f Finding, anomaly string, in *Sighting) bool {
-	return fs.readsEarly(f) && slices.Contains(in.Early, anomaly) && f.Fits(in.Until(anomaly)) &&
-		(f.known() || !f.Examined)
+func (f Finding) sameEarlyRead(anomaly string, in *Sighting) bool {
+	return f.Early && slices.Contains(in.Early, anomaly) && f.Fits(in.Until(anomaly)) && (f.known() || !f.Examined)
 }
 
 // losesMore reports whether a finding is an early read, and a run has lost an acknowledged write.
-func (fs Findings) losesMore(f Finding, anomaly string, in *Sighting) bool {
-	return anomaly == checker.LostWrite && in != nil && !slices.Contains(in.Early, anomaly) && fs.readsEarly(f)
+func (f Finding) losesMore(anomaly string, in *Sighting) bool {
+	return anomaly == checker.LostWrite && in != nil && !slices.Contains(in.Early, anomaly) && f.Early
 }
 
 // BeyondEarlyReads reports whether a finding loses acknowledged writes in a system that also has
 // early reads. Those must not count as its anomaly, or it would shrink to them.
 func (fs Findings) BeyondEarlyReads(f Finding) bool {
-	return slices.ContainsFunc(fs.All, func(other Finding) bool {
-		return fs.losesMore(other, f.Anomalies[0], fs.Seen(f.Runs[0]))
-	})
+	return f.Anomalies[0] == checker.LostWrite && !f.Early &&
+		slices.ContainsFunc(fs.All, func(other Finding) bool { return other.Early })
 }

@@ -64,7 +64,7 @@ func TestCause_EarlyRead(t *testing.T) {
 		fs := Findings{Seen: func(n int) *Sighting { return seen[n] }}
 		for n, s := range seen {
 			fs.All = append(fs.All, Finding{Anomalies: s.Anomalies, Shows: s.Anomalies, Has: s.Has, Needs: s.Has,
-				Runs: []int{n}, Stage: 1 - n})
+				Runs: []int{n}, Stage: 1 - n, Early: s.Early != nil})
 		}
 		beyond := fs.BeyondEarlyReads(fs.All[1])
 		if c.beyond != beyond || c.beyond && fs.Same(1, c.later.Has) >= 0 {
