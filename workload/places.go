@@ -46,6 +46,14 @@ func (r *Runner) closed(s seat) bool {
 	return r.Closed != nil && (r.Closed(s.reads.node) || r.Closed(s.writes.node))
 }
 
+// isReusable reports whether the last operation of a client has left nothing on its connection, not
+// even an answer that is still to come. A system that is down may answer hundreds of writes a
+// second with an error, and a new connection costs more than a request.
+func isReusable(c Client) bool {
+	some, ok := c.(interface{ Reusable() bool })
+	return ok && some.Reusable()
+}
+
 // closedNode is the client of a node that must get no operations.
 type closedNode struct{}
 

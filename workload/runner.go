@@ -175,13 +175,13 @@ func (r *Runner) client(ctx context.Context, i int) error {
 			return err
 		}
 		rest := restarts.pause(seat.of(op).Client, op.F, a, began, r.Timeout)
+		if a.Kind == history.Info { // the operation may still take effect, so its process is never used again
+			process = r.replace(process)
+		}
 		switch {
-		case a.Kind == history.Info:
-			// The operation of the old process may still take effect, so this process is never used
-			// again.
+		case a.Kind == history.Info && !isReusable(seat.of(op).Client):
 			seat.close()
 			seat = r.sit(i)
-			process = r.replace(process)
 		case followed: // after a pause, the write might reach a node that has just come back
 		case !history.Served(a.Kind, a.Error):
 			clock.Sleep(ctx, min(pause, r.longestPause())-time.Since(began)) // a timeout has already used up this time

@@ -244,6 +244,31 @@ func TestRunner_NewProcessAfterInfo(t *testing.T) {
 	}
 }
 
+type reusableClient struct{ clientFunc }
+
+func (reusableClient) Reusable() bool { return true }
+
+// A client that can go on after an info stays as another process, and pauses as after a refusal.
+func TestRunner_ReusableAfterInfo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		rec, path := recorder(t)
+		var dialled atomic.Int64
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		h := played(ctx, t, &Runner{
+			Nodes: []string{"n1"}, Clients: 1, Timeout: time.Second, Recorder: rec,
+			Generator: NewRegister(Options{Keys: 1, Mix: map[string]int{history.Write: 1}}),
+			Dial: func(string) Client {
+				dialled.Add(1)
+				return reusableClient{func(context.Context, Op) Answer { return Answer{Kind: history.Info, Error: "503"} }}
+			},
+		}, path)
+		if ops := h.Operations; len(ops) < 5 || len(ops) > 200 || dialled.Load() > 2 || ops[0].Process == ops[1].Process {
+			t.Errorf("%d operations by %d clients", len(ops), dialled.Load())
+		}
+	})
+}
+
 func TestRunner_Rate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		rec := &counter{}

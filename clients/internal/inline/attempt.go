@@ -86,6 +86,7 @@ func (t *attempt) send(ctx context.Context, s *step) (result workload.Answer, ov
 		if s.name == "send" { // more lines may follow
 			t.disconnect(t.data.Node, s.protocol)
 		}
+		t.reusable = len(t.used) == 0
 		return t.unknown(s, history.Unexpected+a.String()), true
 	}
 	return result, over

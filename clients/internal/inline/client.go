@@ -85,6 +85,7 @@ type client struct {
 	node        cluster.Node
 	connections map[route]connection
 	named       map[string]string // the nodes that refusals have named, by their words
+	reusable    bool              // see Reusable
 
 	transcript io.Writer // takes requests and answers; may be nil
 	between    func()    // is called before the last request of an operation; may be nil
@@ -101,6 +102,10 @@ func (c *client) Close() {
 		conn.close()
 	}
 }
+
+// Reusable reports whether the last operation got a whole answer that it did not understand, in a
+// protocol whose connections have no state.
+func (c *client) Reusable() bool { return c.reusable }
 
 func (c *client) disconnect(node string, p *protocol) {
 	if conn := c.connections[route{node, p}]; conn != nil {
@@ -129,6 +134,7 @@ const mostRedirects = 3
 // Do makes one attempt. It goes on to another node only after a definite refusal, and begins there
 // with the first request.
 func (c *client) Do(ctx context.Context, op workload.Op) workload.Answer {
+	c.reusable = false
 	steps, d, err := c.prepare(op)
 	if err != nil {
 		return clients.NotSent(err.Error())

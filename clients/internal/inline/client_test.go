@@ -401,3 +401,24 @@ func TestDriver_Mistakes(t *testing.T) {
 		}
 	}
 }
+
+func TestClient_Reusable(t *testing.T) {
+	var requests atomic.Int32
+	web := dial(t, `{read: {http: "GET /{{.Key}}", absent: 404}, write: {http: "PUT /{{.Key}}/{{.Value}}", ok: 200}}`,
+		serveHTTP(t, func(w http.ResponseWriter, _ *http.Request) {
+			if requests.Add(1) > 1 {
+				panic(http.ErrAbortHandler)
+			}
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}))
+	lines := dial(t, `{read: {send: "GET {{.Key}}", absent: NONE}, write: {send: "SET {{.Key}} {{.Value}}", ok: OK}}`,
+		serveLines(t, func(_ string, conn net.Conn) bool {
+			_, err := io.WriteString(conn, "BUSY\n")
+			return err == nil
+		}))
+	for i, c := range []workload.Client{web, web, lines} { // a whole answer, none, and one on a connection with a state
+		if a := c.Do(t.Context(), write); a.Kind != history.Info || c.(*client).Reusable() != (i == 0) {
+			t.Errorf("answer %d is %s; reusable: %v", i, summary(a), c.(*client).Reusable())
+		}
+	}
+}
