@@ -21,7 +21,7 @@ type bounds struct {
 }
 
 func usualBounds() bounds {
-	return bounds{ready: 30 * time.Second, recover: 30 * time.Second, final: 30 * time.Second, remove: 30 * time.Second}
+	return bounds{ready: time.Minute, recover: 30 * time.Second, final: 30 * time.Second, remove: 30 * time.Second}
 }
 
 // Options change how a scenario is run. The command line sets them.

@@ -71,6 +71,20 @@ func TestRun_NodeNeverReady(t *testing.T) {
 	})
 }
 
+// In a hunt, the wait follows the time that an earlier cluster has needed.
+func TestRun_WaitForSlowStart(t *testing.T) {
+	for startup, want := range map[time.Duration]time.Duration{0: time.Minute, time.Minute: 3 * time.Minute} {
+		virtually(t, startup.String(), func(t *testing.T) {
+			o, began := inMemory(t), time.Now()
+			o.Hunt.Startup = startup
+			_, err := Run(t.Context(), cutLeader(t, "cluster.options.defects=[never-joins, leads-alone]"), o)
+			if took := time.Since(began).Round(time.Minute); err == nil || took != want {
+				t.Errorf("the run ends after %v, want %v; error: %v", took, want, err)
+			}
+		})
+	}
+}
+
 // joiner is a system that n1 leads, and that n2 joins at a time.
 type joiner struct {
 	systems.System

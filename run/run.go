@@ -242,7 +242,7 @@ func (r *run) start(ctx context.Context) error {
 	}
 	program, layout := r.s.Program(r.o.Binary), r.s.Layout()
 	// A system that starts slowly also needs its time to recover.
-	r.bounds.ready = max(r.bounds.ready, program.Ready.Within)
+	r.bounds.ready = max(r.bounds.ready, program.Ready.Within, 3*r.o.Hunt.Startup)
 	r.bounds.recover = max(r.bounds.recover, program.Ready.Within, r.s.Timeouts.Slowest)
 	r.bounds.final = max(r.bounds.final, r.s.Timeouts.Slowest) // a dead node may hold a lock for so long
 	size, _ := r.s.Workload.Size()

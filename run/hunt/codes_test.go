@@ -121,7 +121,7 @@ nemesis: [{at: 1s, for: 1s, partition: [n1, rest]}]
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		h := &hunt{o: options(t, 1), jobs: newJobs(1)}
+		h := &hunt{state: new(State), o: options(t, 1), jobs: newJobs(1)}
 		h.o.Run.Binary, h.o.Run.Start = "unused", memory.Start
 		on := &setup{ends: shortcuts{giveUp: time.Second}}
 		if r, err := h.playWhole(t.Context(), s, h.runDir(1), on); err != nil || !seemsStuck(r) {
@@ -166,7 +166,7 @@ nemesis: [{at: 1s, sequence: [{partition: [n1, rest], for: 1s}, {until: recovere
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		h, began := &hunt{o: options(t, 1), jobs: newJobs(1)}, time.Now()
+		h, began := &hunt{state: new(State), o: options(t, 1), jobs: newJobs(1)}, time.Now()
 		h.o.Run.Binary, h.o.Run.Start = "unused", memory.Start
 		r, err := h.playWhole(t.Context(), s, h.runDir(1), &setup{ends: shortcuts{giveUp: giveUp, guess: true}})
 		if took := time.Since(began); err != nil || !seemsStuck(r) || took > giveUp+12*time.Second {

@@ -131,6 +131,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	o.Hunt.Sparing = true
+	h.locked(func() { o.Hunt.Startup = h.state.Learned.Startup })
 	shape := fmt.Sprint(s.Nodes(), s.Layout().Spares, s.Choice) // a scenario may suit only some of these
 	o.Hunt.Formed = func() bool {
 		_, formed := h.formed.Load(shape)

@@ -137,6 +137,8 @@ func (l *experience) learnStart(s *scenario.Scenario, past *history.History, fai
 		if failure != nil && len(past.Operations) == 0 {
 			countOne(&l.InVain, draw.Disks)
 		}
+	} else if failure != nil && len(past.Operations) == 0 && l.InVain[draw.Disks] > 0 {
+		l.InVain[draw.Disks]-- // the system fails so on other disks too
 	}
 }
 

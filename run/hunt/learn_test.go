@@ -98,6 +98,23 @@ func TestHunt_DoesNotStartOnDisks(t *testing.T) {
 	})
 }
 
+// If clusters fail to start on any disk, the disks that can fail do not get the blame.
+func TestLearnStart_AnyDisk(t *testing.T) {
+	var l experience
+	for range 20 {
+		for _, fault := range []string{"power-loss", "kill"} {
+			s, err := scenario.Parse("", []byte("name: x\nnemesis: [{at: 1s, for: 1s, "+fault+": all}]"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			l.learnStart(s, new(history.History), errors.New("the cluster did not become ready"))
+		}
+	}
+	if l.Used[draw.Disks] != 20 || l.futile(draw.Disks) {
+		t.Errorf("%v of %v runs count against the disks", l.InVain, l.Used)
+	}
+}
+
 // A workload whose requests are wrong costs few runs, and the disks do not get the blame.
 func TestHunt_WrongRequests(t *testing.T) {
 	in := few(t, "name: store\ncluster: {nodes: 3}", "kill", "power-loss")

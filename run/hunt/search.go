@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -122,12 +123,13 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	return r, nil
 }
 
-// sayError says why a run has no verdict. Only the first error of a kind keeps all its lines.
+// sayError says why a run has no verdict. Only the first error of a kind keeps its details.
 func (h *hunt) sayError(n int, err error) {
-	text, kind := err.Error(), logline.Kind(firstLine(err))
+	brief, _, _ := strings.Cut(firstLine(err), "; last seen: ")
+	text, kind := err.Error(), logline.Kind(brief)
 	h.locked(func() {
 		if slices.Contains(h.noted, kind) {
-			text = firstLine(err)
+			text = brief
 		}
 		h.noted = union(h.noted, []string{kind})
 	})

@@ -162,9 +162,9 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 
 // looksPast returns the anomalies after which a run of the search goes on, because they would hide
 // others and cost many recipes their turn. These are the ignored ones, and those of a finding that
-// no run can avoid. If a finding needs faults, runs go on after its wrong answers. After a crash, an
-// outage or a loss, the system can take minutes to end a run, so only every second run goes on. A
-// rare finding waits for a better run, which therefore stops.
+// no run can avoid. If a finding needs faults, runs go on after its wrong answers. After a crash,
+// an outage or a loss, the system can take minutes to end a run, so only every second run goes on.
+// A rare finding waits for a better run, which therefore stops.
 func (s *State) looksPast(run *scenario.Scenario) []string {
 	all := slices.Clone(s.Ignore)
 	for _, f := range s.Findings {

@@ -19,6 +19,8 @@ type Hunt struct {
 	Lag time.Duration
 	// Recovered is called whenever `until: recovered` holds, with the time since the last fault.
 	Recovered func(took time.Duration)
+	// Startup is how long the last new cluster needed until it served. The run waits a multiple of it.
+	Startup time.Duration
 	// Formed reports whether an earlier cluster like this one has become ready. Two leaders at the
 	// start are then no mistake in the scenario, so the run goes on. It may be nil.
 	Formed func() bool

@@ -123,7 +123,7 @@ func nameFiles(m *nemesis.Moment, file string, nodes []string) {
 }
 
 // aimAtFiles does the same for a fault that lets the next call to any file fail or hang, if all its
-// nodes met one kind of file. That is mostly the log, and an error elsewhere would seldom come back.
+// nodes met one kind of file. The next call is mostly to the log, so other errors seldom come back.
 func aimAtFiles(fault nemesis.Fault, met, nodes []string) {
 	kinds := make([]string, len(met))
 	for i, file := range met {
