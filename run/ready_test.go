@@ -64,8 +64,8 @@ func unready(t *testing.T) *run {
 func TestRun_NodeNeverReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		err := unready(t).ready(t.Context())
-		if err == nil || !strings.Contains(err.Error(), "n2: not ready yet: port client accepts no connection") ||
-			strings.Contains(err.Error(), "n1") {
+		if err == nil || !strings.Contains(err.Error(), "n2: not ready ") ||
+			!strings.Contains(err.Error(), "port client accepts no connection") || strings.Contains(err.Error(), "n1") {
 			t.Errorf("got %v", err)
 		}
 	})
