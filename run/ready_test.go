@@ -63,9 +63,11 @@ func unready(t *testing.T) *run {
 // Virtual time stands still during each real connection, so n1 is never too slow.
 func TestRun_NodeNeverReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		err := unready(t).ready(t.Context())
-		if err == nil || !strings.Contains(err.Error(), "n2: not ready ") ||
-			!strings.Contains(err.Error(), "port client accepts no connection") || strings.Contains(err.Error(), "n1") {
+		r := unready(t)
+		r.bounds.ready /= 2 // it must end before the node's own limit
+		err := r.ready(t.Context())
+		if err == nil || !strings.Contains(err.Error(), "n2: not ready yet: port client accepts no connection") ||
+			strings.Contains(err.Error(), "n1") {
 			t.Errorf("got %v", err)
 		}
 	})
