@@ -50,6 +50,9 @@ func checkRequests(s *Scenario, d *strictyaml.Document) {
 	}
 	views := s.Cluster.Options.Program("schism").Sketch(s.Nodes())
 	s.Cluster.questions.Check(views, d)
+	if setup := s.Cluster.questions.Setup; setup != nil {
+		commands.CheckAt(&setup.At, views, d, setup)
+	}
 	if client, ok := s.Client.Options.(*inline.Driver); ok {
 		client.CheckFor(views, s.Workload.Keys, d)
 	}
@@ -61,6 +64,15 @@ var questionFields = []string{"leader", "state", "settled"}
 // actionFields are those that only inline.Questions has.
 var actionFields = []string{"members", "transfer", "maintenance"}
 
+// isRequest reports whether a field of a cluster belongs to inline.Questions.
+func isRequest(key string, value *yaml.Node) bool {
+	fields := value.Kind == yaml.MappingNode
+	if fields && key == "setup" { // its command has fields too
+		return inline.HasProtocol(value)
+	}
+	return fields && slices.Contains(questionFields, key) || slices.Contains(actionFields, key)
+}
+
 // decodeDescribed reads the settings of a system that the scenario describes, and returns the
 // system with its abilities.
 func (c *ClusterSpec) decodeDescribed(n *yaml.Node, system commands.Described, d *strictyaml.Document) systems.System {
@@ -68,8 +80,7 @@ func (c *ClusterSpec) decodeDescribed(n *yaml.Node, system commands.Described, d
 	n.Content, requests.Content = nil, nil
 	for pair := range slices.Chunk(all, 2) {
 		to := n
-		key, fields := pair[0].Value, pair[1].Kind == yaml.MappingNode
-		if fields && slices.Contains(questionFields, key) || slices.Contains(actionFields, key) {
+		if isRequest(pair[0].Value, pair[1]) {
 			to = &requests
 		}
 		to.Content = append(to.Content, pair...)

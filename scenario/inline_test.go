@@ -45,6 +45,7 @@ cluster:
   binary: store
   ports: [api]
   leader: {http: /status, value: .leader}
+  setup: {http: POST /init}
 client:
   read: {http: "/{{.Key}}", absent: 404}
   write: {http: "PUT /{{.Key}}", body: "{{.Value}}", ok: 204}
@@ -53,11 +54,14 @@ client:
 		t.Fatalf("the mix must lack cas: %v", err)
 	}
 	for _, c := range []struct{ old, new, want string }{
-		{"ok: 204", "okay: 204", `a.yaml:8:54: unknown field "okay"`},
+		{"ok: 204", "okay: 204", `a.yaml:9:54: unknown field "okay"`},
 		{".leader}", "leader}", `a.yaml:5:34: "leader" does not select`},
 		{".leader}", ".leader, id: x}", "the id of several nodes is x"},
 		{".leader}", ".leader, port: admin}", `the nodes have no port "admin"`},
 		{"leader: {", "state: {", "a.yaml:5:10: state needs the commands leader and settled"},
+		{"POST /init}", "POST /init, at: n9}", `a.yaml:6:33: there is no node "n9"`},
+		{"POST /init}", "POST /init, command: x}", `unknown field "command"`},
+		{"{http: POST /init}", "{comand: x}", "did you mean command?"},
 		{"[api]", "[api, raft]", "which one do requests use?"},
 		{"name: a", "name: a\nworkload: {mix: {cas: 1}}", "has no operation cas"},
 		{"name: a", "name: a\nworkload: {name: set}", "does not support the workload set"},

@@ -6,6 +6,8 @@ package inline
 import (
 	"context"
 
+	"gopkg.in/yaml.v3"
+
 	"schism/clients/internal/inline"
 	"schism/clients/internal/protos"
 	"schism/cluster"
@@ -30,6 +32,9 @@ type (
 
 // Requests returns the fields of a client that describe a request.
 func Requests() []string { return inline.Requests() }
+
+// HasProtocol reports whether a mapping has a field such as http or grpc.
+func HasProtocol(fields *yaml.Node) bool { return inline.HasProtocol(fields) }
 
 // FindNode returns the node that an answer of n names, or "" if it fits no node, or several.
 func FindNode(n cluster.Node, answer string) (string, error) { return inline.FindNode(n, answer, "") }

@@ -99,9 +99,13 @@ func (a *able) MarshalYAML() (any, error) {
 	return &all, err
 }
 
-// Program adds the ports of the requests to a compose file or to pods, which list no ports.
+// Program adds the request for the setup. It also adds the ports of the requests to a compose file
+// or to pods, which list no ports.
 func (a *able) Program(binary string) cluster.Program {
 	p := a.Described.Program(binary)
+	if a.asks.Setup != nil {
+		p.Ready.Setup = a.setupRequest()
+	}
 	for _, name := range a.asks.Ports() {
 		number, err := strconv.Atoi(name)
 		known := slices.ContainsFunc(p.Ports, func(p cluster.Port) bool { return p.Name == name || p.Number == number })

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"schism/clients/inline"
 	"schism/cluster"
 	"schism/cluster/templates"
 	"schism/configs/strictyaml"
@@ -42,10 +43,19 @@ func (s *Setup) check(system any, views []cluster.View, d *strictyaml.Document) 
 		return
 	}
 	if s.Command.IsZero() {
-		d.Errorf("add command: my-database init, for example", []any{s, system}, "setup has no command")
+		d.Errorf("add command: my-database init, or a request such as http: POST /init", []any{s, system},
+			"setup has no command")
 	}
-	if known := append(slices.Clone(views[0].Nodes), atAll, atOthers); s.At != "" && !slices.Contains(known, s.At) {
-		d.Errorf(strictyaml.DidYouMean(s.At, known), []any{&s.At, s, system}, "there is no node %q", s.At)
+	CheckAt(&s.At, views, d, s, system)
+}
+
+// CheckAt reports the field at of a setup if it names no node.
+func CheckAt(at *string, views []cluster.View, d *strictyaml.Document, parents ...any) {
+	if *at == "" || len(views) == 0 {
+		return
+	}
+	if known := append(slices.Clone(views[0].Nodes), atAll, atOthers); !slices.Contains(known, *at) {
+		d.Errorf(strictyaml.DidYouMean(*at, known), append([]any{at}, parents...), "there is no node %q", *at)
 	}
 }
 
@@ -56,25 +66,44 @@ func (s Setup) Run() func(context.Context, cluster.Node) error {
 	if s.IsZero() {
 		return nil
 	}
+	return s.once(func(ctx context.Context, n cluster.Node, _ cluster.View) error {
+		if _, err := Run(ctx, n, s.Command); err != nil {
+			return fmt.Errorf("the setup command `%s` did not succeed: %w", s.Command, err)
+		}
+		return nil
+	})
+}
+
+// setupRequest is Setup.Run for a request. One that is about a node goes to the first node.
+func (a *able) setupRequest() func(context.Context, cluster.Node) error {
+	request := &a.asks.Setup.Question
+	return Setup{At: a.asks.Setup.At}.once(func(ctx context.Context, n cluster.Node, v cluster.View) error {
+		if request.NamesMember() {
+			n.Name = v.Founders()[0]
+		}
+		if _, err := act(ctx, n, inline.Action{Question: request}, v.Node, ""); err != nil {
+			return fmt.Errorf("the setup request to %s did not succeed: %w", n.Name, err)
+		}
+		return nil
+	})
+}
+
+func (s Setup) once(do func(context.Context, cluster.Node, cluster.View) error) func(
+	context.Context, cluster.Node,
+) error {
 	var mutex sync.Mutex
 	done := make(map[string]bool) // by node
 	return func(ctx context.Context, n cluster.Node) error {
 		v, err := n.View()
-		if err != nil {
+		if err != nil || !s.runsAt(v) {
 			return err
-		}
-		if !s.runsAt(v) {
-			return nil
 		}
 		mutex.Lock()
 		defer mutex.Unlock()
-		if done[n.Name] {
-			return nil
+		if !done[n.Name] {
+			err = do(ctx, n, v)
+			done[n.Name] = err == nil
 		}
-		if _, err := Run(ctx, n, s.Command); err != nil {
-			return fmt.Errorf("the setup command `%s` did not succeed: %w", s.Command, err)
-		}
-		done[n.Name] = true
-		return nil
+		return err
 	}
 }

@@ -77,8 +77,10 @@ func (o *Offer) Action() *Action {
 }
 
 // NamesMember reports whether one of its templates has .Member.
-func (o *Offer) NamesMember() bool {
-	text, _ := yaml.Marshal(o) // it was read from YAML
+func (o *Offer) NamesMember() bool { return namesMember(o) }
+
+func namesMember(fields any) bool {
+	text, _ := yaml.Marshal(fields) // they were read from YAML
 	return strings.Contains(string(text), ".Member")
 }
 

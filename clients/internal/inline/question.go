@@ -21,6 +21,7 @@ type Questions struct {
 	Leader  *Leader  `yaml:"leader,omitempty"`
 	State   *State   `yaml:"state,omitempty"`
 	Settled *Settled `yaml:"settled,omitempty"`
+	Setup   *Setup   `yaml:"setup,omitempty"`
 	Members *Members `yaml:"members,omitempty"`
 
 	Transfer    *Offer `yaml:"transfer,omitempty"`
@@ -57,6 +58,12 @@ type Settled struct {
 	Same     string `yaml:"same,omitempty"` // a selector for what all nodes must have in common
 }
 
+// Setup is sent once for some nodes while the cluster starts.
+type Setup struct {
+	Question `yaml:",inline"`
+	At       string `yaml:"at,omitempty"` // as for a command
+}
+
 // all returns the questions that the scenario has.
 func (q Questions) all() (all []*Question) {
 	if q.Leader != nil {
@@ -67,6 +74,9 @@ func (q Questions) all() (all []*Question) {
 	}
 	if q.Settled != nil {
 		all = append(all, &q.Settled.Question)
+	}
+	if q.Setup != nil {
+		all = append(all, &q.Setup.Question)
 	}
 	for _, a := range q.Actions() {
 		if a.Question != nil {
@@ -106,11 +116,15 @@ func (q Questions) Check(views []cluster.View, doc *strictyaml.Document) {
 		c.conditions(&l.Leads)
 		c.checkID(&l.ID, views)
 		if l.Leads != nil && (l.Value != "" || l.ID != "" || l.OK != nil) {
-			c.errorf(&l.Leads, "remove the others", "leader has either leads, or value with id and ok")
+			c.errorf(&l.Leads, "remove the others, and write all conditions under leads",
+				"leader has either leads, or value with id and ok")
 		}
 	}
 	if q.Members != nil && len(views) > 0 {
 		q.Members.check(views, doc)
+	}
+	if s := q.Setup; s != nil {
+		(&Action{Question: &s.Question}).check(aboutMember(views), doc, s)
 	}
 	q.checkOffers(views, doc)
 	if s := q.State; s != nil {
@@ -144,6 +158,9 @@ func (q *Question) check(views []cluster.View, doc *strictyaml.Document, parents
 	}
 	return c
 }
+
+// NamesMember reports whether one of its templates has .Member.
+func (q *Question) NamesMember() bool { return namesMember(q) }
 
 // port returns the name of the port to which the question goes, or "".
 func (q *Question) port(v cluster.View) string {

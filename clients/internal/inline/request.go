@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"gopkg.in/yaml.v3"
+
 	"schism/clients/internal/protos"
 	"schism/configs/strictyaml"
 	"schism/internal/lazy"
@@ -39,6 +41,16 @@ func (r *Request) fields() []string {
 	}
 	maps.DeleteFunc(all, func(_ string, set bool) bool { return !set })
 	return slices.Sorted(maps.Keys(all))
+}
+
+// HasProtocol reports whether a mapping has a field such as http or grpc.
+func HasProtocol(fields *yaml.Node) bool {
+	for pair := range slices.Chunk(fields.Content, 2) {
+		if slices.ContainsFunc(protocols, func(p *protocol) bool { return p.name == pair[0].Value }) {
+			return true
+		}
+	}
+	return false
 }
 
 // protocol returns nil unless the request has exactly one.
