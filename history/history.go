@@ -124,6 +124,14 @@ func (h *History) Struck() []FaultLife {
 	return slices.DeleteFunc(slices.Clone(h.Faults), FaultLife.Missed)
 }
 
+// LastFault returns when the last fault began or ended.
+func (h *History) LastFault() (at time.Duration) {
+	for _, f := range h.Struck() {
+		at = max(at, f.Start, f.End)
+	}
+	return at
+}
+
 // Stalled returns how much of the time between from and to schism itself or its disk stood still.
 func (h *History) Stalled(from, to time.Duration) (sum time.Duration) {
 	for _, e := range slices.Backward(h.Stalls) { // ordered by their ends; some overlap

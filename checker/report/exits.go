@@ -60,10 +60,15 @@ func (c timeline) addEnds(v *logsView, in Input) {
 			nodes = append(nodes, node)
 		}
 	}
+	var calmed map[string]int64
+	if len(found) > 0 && found[0].Name == checker.NoRecovery { // an outage may have ended long ago
+		q := logtime.Query{Start: c.h.Header.Started, Nodes: nodes, From: c.h.LastFault(), To: c.h.End}
+		calmed = logtime.Calmed(in.Logs, q)
+	}
 	var repeated []logRow
 	for i, node := range nodes {
 		end := logtime.End(in.Logs, node, c.net.nodes)
-		most, repeats := logtime.MostRepeated(end)
+		most, repeats := logtime.MostRepeated(end, calmed[node])
 		for _, e := range end {
 			row := newLogRow(e.Line, in.Mask)
 			row.Count = e.Kind.Inside

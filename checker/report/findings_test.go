@@ -88,6 +88,21 @@ func TestLogs_AnomaliesOfState(t *testing.T) {
 	}
 }
 
+// An error that has ended with the last fault does not say why the system stays stuck.
+func TestLogs_EchoOfFault(t *testing.T) {
+	tape := newTape(1)
+	tape.fault("kill", history.Fault{ID: 1, Nodes: []string{"n2"}}, 2, 2.1, 3, 3.1, true)
+	tape.role(100, "n1", "down", 0)
+	in := invalid(tape.history(t), checker.Anomaly{Name: checker.NoRecovery, Focus: -1})
+	for at, want := range map[float64]int{4: 0, 90: 1} {
+		in.Logs = fstest.MapFS{"nodes/n1/n1.log": {Data: []byte("ERR refused\nERR refused\n")},
+			logtime.File: {Data: fmt.Appendf(nil, "%d 24 n1\n", in.History.Header.Started.Add(sec(at)).UnixMicro())}}
+		if head := newPage(in).Logs.HeadEnds; len(head) != want {
+			t.Errorf("with errors at %v s, beside the verdict stands %v", at, head)
+		}
+	}
+}
+
 func TestLogs_SecondAnomaly(t *testing.T) {
 	tape := newTape(1)
 	tape.op(op{p: 1, f: history.Read, key: "x", from: 10, to: 10.1})

@@ -3,6 +3,7 @@ package logtime
 import (
 	"cmp"
 	"io/fs"
+	"math"
 	"slices"
 
 	"schism/internal/lazy"
@@ -23,14 +24,31 @@ type Ending struct {
 var trouble = lazy.Regexp(`(?i)\b(e(rr|rror|rro)|wa?rn|warning|fatal|ftl|crit\w*|emerg?|panic\w*|fail\w*|cannot|` +
 	`can't|could not|unable|corrupt\w*|invalid|segmentation|abort\w*|assert\w*|\w*exception)\b|\w(?-i:Error)\b`)
 
-// MostRepeated returns the error that the end of a log repeats most. ok is false without one.
-func MostRepeated(end []Ending) (most Line, ok bool) {
+// MostRepeated returns the error that the end of a log repeats most, and that still comes after an
+// offset. ok is false without one.
+func MostRepeated(end []Ending, from int64) (most Line, ok bool) {
 	for _, e := range end {
-		if e.Error && e.Kind.Inside > 1 && (!ok || e.Kind.Inside >= most.Kind.Inside) {
+		if e.Error && e.Offset >= from && e.Kind.Inside > 1 && (!ok || e.Kind.Inside >= most.Kind.Inside) {
 			most, ok = e.Line, true
 		}
 	}
 	return most, ok
+}
+
+// Calmed returns the size of each log when the first quarter of the query's time was over. If that
+// time begins with the end of a fault, errors that stop before are only its echo. The sizes are 0
+// if the run has no stamps.
+func Calmed(dir fs.FS, q Query) map[string]int64 {
+	q.From, q.To = math.MinInt64, q.From+(q.To-q.From)/4
+	r, sizes := newReader(dir, q), make(map[string]int64)
+	for _, node := range q.Nodes {
+		defer r.open(node)()
+	}
+	early, _ := r.parts()
+	for _, p := range early {
+		sizes[p.node] = p.to
+	}
+	return sizes
 }
 
 // End returns how the log of a node ends, in the order of the log: its last lines, and the errors

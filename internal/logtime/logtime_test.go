@@ -84,6 +84,7 @@ func TestNewErrors(t *testing.T) {
 		"running|journal corrupt|load failed|running":       "journal corrupt|load failed",
 		"cannot lock memory|cannot lock memory|load failed": "load failed",
 		"running|WARN cannot find the end|running":          "",
+		"running|INF the leader has failed|running":         "",
 		"running|load failed|dial failed|dial failed":       "",
 	} {
 		var text, stamps []byte
@@ -98,6 +99,22 @@ func TestNewErrors(t *testing.T) {
 		}
 		if strings.Join(got, "|") != want {
 			t.Errorf("%s: got %q, want %q", log, got, want)
+		}
+	}
+}
+
+// The most frequent error does not count if it has ended with the fault.
+func TestCalmed(t *testing.T) {
+	var text, stamps []byte
+	for i, line := range strings.Split("dial failed|dial failed|dial failed|load failed|running|load failed", "|") {
+		text = fmt.Appendln(text, line)
+		stamps = fmt.Appendln(stamps, i*20_000_000, len(text), "n1")
+	}
+	dir, nodes := fstest.MapFS{File: {Data: stamps}, "nodes/n1/n1.log": {Data: text}}, []string{"n1"}
+	for fault, want := range map[time.Duration]string{0: "dial failed", 30: "load failed", 100: ""} {
+		q := Query{Start: time.Unix(0, 0), Nodes: nodes, From: fault * time.Second, To: 2 * time.Minute}
+		if most, _ := MostRepeated(End(dir, "n1", nodes), Calmed(dir, q)["n1"]); most.Text != want {
+			t.Errorf("after a fault at %v, the log repeats %q, want %q", q.From, most.Text, want)
 		}
 	}
 }

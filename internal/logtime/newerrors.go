@@ -7,8 +7,11 @@ import (
 	"schism/internal/lazy"
 )
 
-// warning matches what a correct node also logs after a crash.
-var warning = lazy.Regexp(`(?i)\b(wa?rn|warning)\b`)
+var mild = lazy.Regexp(`(?i:\b(wa?rn|warning)\b|\blevel"?[=:] ?"?info\b)|\bINFO?\b`)
+
+// Mild reports whether a line calls itself a warning or less. A correct node also logs such lines
+// after a crash.
+func (l Line) Mild() bool { return mild().MatchString(l.Text) }
 
 // NewErrors returns the first errors of an excerpt that appear at no other time, each kind once. A
 // node that cannot load its data often says so once, and then keeps quiet. There are none if a node
@@ -24,7 +27,7 @@ func NewErrors(dir fs.FS, q Query) (lines []Line) {
 			return nil
 		case !seen:
 			first[l.Kind] = l.At
-			if !l.Kind.Elsewhere && !warning().MatchString(l.Text) && len(lines) < most {
+			if !l.Kind.Elsewhere && !l.Mild() && len(lines) < most {
 				lines = append(lines, l)
 			}
 		}

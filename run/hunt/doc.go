@@ -103,7 +103,8 @@
 // jobs grow from one for each processor to eight.
 //
 // Such a run ends early if a finding would explain it anyway: it has the faults of that finding,
-// has waited for the usual time of a recovery, and its nodes repeat the same error (stuckagain.go).
+// has waited for the usual time of a recovery, and its nodes repeat the same error, or none as in
+// that finding (stuckagain.go).
 //
 // Starting containers often takes longer than a run, so consecutive runs share a cluster. The next
 // run gets a new one after an anomaly, a theme, or a fault that may have left something behind. If

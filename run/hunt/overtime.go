@@ -27,7 +27,7 @@ func (h *hunt) overtime(search, run context.Context, n int, s *scenario.Scenario
 		return
 	}
 	past := h.historyOf(n)
-	faults, waited := len(past.Struck()), max(past.End-lastFault(past), time.Since(time.Unix(0, on.since.Load())))
+	faults, waited := len(past.Struck()), max(past.End-past.LastFault(), time.Since(time.Unix(0, on.since.Load())))
 	anomaly, longest := checker.NoRecovery, longestOvertime
 	if slices.ContainsFunc(past.Struck(), stillActive) { // such a fault often lasts until a write succeeds
 		anomaly, waited = checker.Unavailable, liveness.OutageSoFar(past)
@@ -72,7 +72,7 @@ func (h *hunt) onlyCutShort(n int, s *scenario.Scenario, r *checker.Result) bool
 	}
 	past := h.historyOf(n)
 	return h.knowsStuck() ||
-		causes.Subset(r.IncidentKinds, []string{history.NoService}) && past.End-lastFault(past) < h.usualEnd(s)
+		causes.Subset(r.IncidentKinds, []string{history.NoService}) && past.End-past.LastFault() < h.usualEnd(s)
 }
 
 // knowsStuck reports whether the hunt has found a stuck system.

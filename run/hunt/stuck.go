@@ -66,9 +66,13 @@ func seemsToHave(r *checker.Result, anomaly string) bool {
 // waitForStuck returns how long a repetition of another anomaly waits for a stuck system; 0: until
 // the proof. That is worth it if much of the time would be spent anyway, and the hunt has no proof.
 func (s *State) waitForStuck(f *Finding, run *scenario.Scenario) time.Duration {
-	wait := max(s.patience(f), 5*s.Learned.usualRecovery(run))
-	if f.slow() || s.patience(f) == 0 || 2*wait > stuckProof && s.lacks(checker.NoRecovery) {
+	usual := s.Learned.usualRecovery(run)
+	wait := max(s.patience(f), 5*usual)
+	switch lacks := s.lacks(checker.NoRecovery); {
+	case f.slow() || s.patience(f) == 0 || lacks && 2*wait > stuckProof:
 		return 0
+	case !lacks: // a slow system's usual time has enough room already
+		return max(s.patience(f), min(5*usual, usual+briefOutage))
 	}
 	return wait
 }
@@ -91,12 +95,4 @@ func (e *examiner) firstStuck(one trial) (yes bool) {
 func (l *experience) usualRecovery(s *scenario.Scenario) time.Duration {
 	usual := max(3*time.Second, 4*l.Leader.Failover, 6*s.ElectionTimeout(), 2*l.Startup)
 	return max(usual<<l.Slower, 2*l.Leader.AfterCut, 2*l.Pace.Recovery).Round(time.Second)
-}
-
-// lastFault returns when the last fault of a run ended.
-func lastFault(past *history.History) (end time.Duration) {
-	for _, f := range past.Struck() {
-		end = max(end, f.Start, f.End)
-	}
-	return end
 }

@@ -112,6 +112,10 @@ func TestStuck_OtherFindingWithLongRuns(t *testing.T) {
 	if later := h.state.waitForStuck(h.state.Findings[0], s); first != 0 || later == 0 {
 		t.Errorf("they give up after %v, and then after %v; want only the latter", first, later)
 	}
+	h.state.Seen[1].Took, h.state.Learned.Leader.AfterCut = time.Second, 15*time.Second
+	if wait := h.state.waitForStuck(h.state.Findings[0], s); wait < 30*time.Second || wait > time.Minute {
+		t.Errorf("on a system that recovers within 30 s, short ones give up after %v", wait)
+	}
 }
 
 // Stuck systems whose logs repeat different errors are separate findings, even before shrinking.

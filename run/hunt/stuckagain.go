@@ -73,13 +73,13 @@ func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *set
 		if slices.ContainsFunc(past.Struck(), stillActive) {
 			continue
 		}
-		if end := lastFault(past); end != last {
+		if end := past.LastFault(); end != last {
 			last, calm, sizes = end, time.Now().Add(end-past.End), nil
 		}
 		if waited := time.Since(calm); sizes == nil || waited < usual/2 {
-			sizes, _ = on.sizes() // after an error, the next poll tries again
+			sizes = logSizes(on.dir)
 		} else if waited >= usual {
-			if f := h.findingWith(repeatedErrors(on.dir, past, sizes), lastErrors(on.dir), n); f != nil {
+			if f := h.findingWith(repeatedErrors(on.dir, past, sizes), lastErrors(on.dir), n, waited >= 2*usual); f != nil {
 				return f
 			}
 		}
@@ -88,18 +88,25 @@ func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *set
 }
 
 // findingWith returns the finding that would explain a stuck system in the nth run, or nil. The
-// nodes must still repeat one of its errors, or have logged all that it has had only once.
-func (h *hunt) findingWith(repeats, logged []string, n int) *Finding {
-	seen := &sighting{Anomalies: []string{checker.NoRecovery}}
-	var alike []*Finding
+// nodes must still repeat one of its errors, or have logged all that it has had only once. If it
+// has none, the run must have waited long, and may have no error that the finding's run lacks.
+func (h *hunt) findingWith(repeats, logged []string, n int, long bool) *Finding {
+	firsts, runs := make(map[*Finding]sighting), make(map[*Finding]int)
 	h.locked(func() {
 		for _, f := range h.state.Findings {
-			if first := h.state.Seen[f.Runs[0]]; first != nil &&
-				(causes.Overlap(first.Repeats, repeats) || first.Once && causes.Subset(first.Repeats, logged)) {
-				alike, seen.Repeats = append(alike, f), union(seen.Repeats, first.Repeats)
+			if first := h.state.Seen[f.Runs[0]]; f.stuck() && first != nil {
+				firsts[f], runs[f] = *first, f.Runs[0]
 			}
 		}
 	})
+	seen := &sighting{Anomalies: []string{checker.NoRecovery}}
+	var alike []*Finding
+	for f, first := range firsts {
+		if causes.Overlap(first.Repeats, repeats) || first.Once && causes.Subset(first.Repeats, logged) ||
+			long && len(first.Repeats)+len(repeats) == 0 && causes.Subset(logged, lastErrors(h.runDir(runs[f]))) {
+			alike, seen.Repeats = append(alike, f), union(seen.Repeats, first.Repeats)
+		}
+	}
 	if alike == nil { // reading the traits is slow
 		return nil
 	}

@@ -43,6 +43,7 @@ checks: [recovery]
 			{cut, "ERROR no marker", time.Hour, false},
 			{cut, "ERROR no marker", time.Hour, true},
 			{cut, "ERROR no marker", 3 * time.Second, false},
+			{cut, "WARN peer is gone", 3 * time.Second, true}, // both are silent after their faults
 			{cut, "ERROR wrong identity", time.Hour, false},
 			{kill, "ERROR no marker", time.Hour, false},
 			{cut, "ERROR torn journal", once, false},
@@ -79,7 +80,7 @@ checks: [recovery]
 				t.Fatal(err)
 			}
 		}
-		if s := h.state; s.Findings[0].Again != 1 || s.Counts() != "6 invalid, 2 "+stuckAgain || len(s.Wasted) > 0 {
+		if s := h.state; s.Findings[0].Again != 1 || s.Counts() != "6 invalid, 3 "+stuckAgain || len(s.Wasted) > 0 {
 			t.Errorf("the hunt has %s, and the findings %v", s.Counts(), described(s))
 		}
 		last := h.state.Findings[len(h.state.Findings)-1]

@@ -16,25 +16,38 @@ import (
 // stuckErrors returns the errors of a stored run whose system has not come back. once is true if
 // the nodes have logged them after the last fault, and then kept quiet.
 func stuckErrors(dir string, past *history.History) (kinds []string, once bool) {
-	q := logtime.Query{Start: past.Header.Started, Nodes: loggingNodes(dir), From: lastFault(past), To: past.End}
+	q := logtime.Query{Start: past.Header.Started, Nodes: loggingNodes(dir), From: past.LastFault(), To: past.End}
 	for _, line := range logtime.NewErrors(os.DirFS(dir), q) {
 		kinds = union(kinds, []string{errorOf(line.Text, q.Nodes)})
 	}
 	if kinds == nil {
-		return repeatedErrors(dir, past, nil), false
+		return repeatedErrors(dir, past, logtime.Calmed(os.DirFS(dir), q)), false
 	}
 	return kinds, true
 }
 
-// lastErrors returns the errors at the ends of all logs in a directory.
+// lastErrors returns the errors at the ends of all logs in a directory, without mild ones.
 func lastErrors(dir string) (kinds []string) {
 	nodes := loggingNodes(dir)
 	for _, node := range nodes {
 		for _, line := range logtime.Errors(os.DirFS(dir), node, nodes) {
-			kinds = append(kinds, errorOf(line.Text, nodes))
+			if !line.Mild() {
+				kinds = append(kinds, errorOf(line.Text, nodes))
+			}
 		}
 	}
 	return kinds
+}
+
+// logSizes returns the size of each node's log in a directory.
+func logSizes(dir string) map[string]int64 {
+	sizes := make(map[string]int64)
+	for _, node := range loggingNodes(dir) {
+		if info, err := os.Stat(logline.File(dir, node)); err == nil {
+			sizes[node] = info.Size()
+		}
+	}
+	return sizes
 }
 
 func loggingNodes(dir string) (nodes []string) {
@@ -52,10 +65,7 @@ func repeatedErrors(dir string, past *history.History, from map[string]int64) []
 	var ofAll, ofStuck []string
 	nodes := loggingNodes(dir)
 	for _, node := range nodes {
-		end := slices.DeleteFunc(logtime.End(os.DirFS(dir), node, nodes), func(e logtime.Ending) bool {
-			return e.Offset < from[logline.File("", node)]
-		})
-		line, ok := logtime.MostRepeated(end)
+		line, ok := logtime.MostRepeated(logtime.Errors(os.DirFS(dir), node, nodes), from[node])
 		if !ok {
 			continue
 		}
