@@ -144,7 +144,7 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 			seen.Resends = append(seen.Resends, name)
 		}
 	}
-	seen.Early = causes.EarlyReads(past, r)
+	seen.Early, seen.Old = causes.EarlyReads(past, r), causes.OldReads(past, r)
 	for before := n - earlier; before < n; before++ {
 		seen.Earlier = append(seen.Earlier, before)
 	}
@@ -153,7 +153,7 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 	}
 	if seen.Lags = waitedForReplicas(past); stuck || seen.Lags {
 		if s, err := h.Parse(); err == nil { // repetitions do not wait for the proof
-			h.locked(func() { seen.Took = min(seen.Took, lastFault(past)+h.state.Learned.usualRecovery(s)) })
+			h.locked(func() { seen.Took = min(seen.Took, past.LastFault()+h.state.Learned.usualRecovery(s)) })
 		}
 	}
 	h.findings().addTraits(seen, n, r)

@@ -14,15 +14,20 @@ import (
 // EarlyReads returns the anomalies of a run in all of whose proofs a client has seen a write that
 // got no answer, and a later read misses it.
 func EarlyReads(h *history.History, r *checker.Result) []string {
-	var early, others []string
+	return always(r, func(a checker.Anomaly) bool { return isEarlyRead(h, a) })
+}
+
+// always returns the names of the anomalies of a run for all of whose proofs something holds.
+func always(r *checker.Result, holds func(checker.Anomaly) bool) []string {
+	var names, others []string
 	for _, a := range r.Anomalies {
-		if !isEarlyRead(h, a) {
+		if !holds(a) {
 			others = append(others, a.Name)
-		} else if !slices.Contains(early, a.Name) {
-			early = append(early, a.Name)
+		} else if !slices.Contains(names, a.Name) {
+			names = append(names, a.Name)
 		}
 	}
-	return slices.DeleteFunc(early, func(name string) bool { return slices.Contains(others, name) })
+	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(others, name) })
 }
 
 func isEarlyRead(h *history.History, a checker.Anomaly) bool {

@@ -1,0 +1,53 @@
+package causes
+
+import (
+	"slices"
+
+	"schism/checker"
+	"schism/history"
+)
+
+// A node that was cut off, and still answers reads, has stale reads. But if the newer write has had
+// no answer, and only another read shows it, the anomaly has another name.
+
+// OldReads returns those anomalies of a run that are stale reads but for their names. In all their
+// proofs, the node that has missed a value was cut off or paused, and the one that has shown it was
+// not. It is the other way round if a node shows a write too early, and then loses it.
+func OldReads(h *history.History, r *checker.Result) []string {
+	return always(r, func(a checker.Anomaly) bool {
+		missed := h.Operation(a.Focus)
+		if !slices.Contains(otherNames[checker.StaleRead], a.Name) || missed == nil || missed.F != history.Read {
+			return false
+		}
+		witnesses := 0
+		for _, call := range a.Ops {
+			if o := h.Operation(call); o != nil && call != a.Focus && o.F == history.Read {
+				if witnesses++; !wasApart(h, missed, o.Node) {
+					return false
+				}
+			}
+		}
+		return witnesses > 0
+	})
+}
+
+// wasApart reports whether the node of an operation was cut off or paused, and another one was not.
+// The last fault decides that has hit one of them before the operation.
+func wasApart(h *history.History, o *history.Operation, other string) bool {
+	for _, f := range slices.Backward(h.Struck()) {
+		fault := f.Resolved()
+		cuts := func(node string) int {
+			spared := func(link [2]string) bool { return link[0] != node && link[1] != node }
+			return len(slices.DeleteFunc(slices.Clone(fault.Cut), spared))
+		}
+		own, others := slices.Contains(fault.Nodes, o.Node), slices.Contains(fault.Nodes, other)
+		switch {
+		case f.Start > o.ReturnTime:
+		case cuts(o.Node)+cuts(other) > 0:
+			return cuts(o.Node) > cuts(other)
+		case own || others:
+			return !others && f.F == "pause"
+		}
+	}
+	return false
+}

@@ -1,0 +1,52 @@
+package causes
+
+import (
+	"slices"
+	"testing"
+
+	"schism/checker"
+	"schism/history"
+)
+
+// A read at n1 has missed a value that n2 had shown.
+func TestOldReads(t *testing.T) {
+	cut := func(node string) history.FaultLife {
+		var links [][2]string
+		for _, other := range []string{"n1", "n2", "n3"} {
+			if other != node {
+				links = append(links, [2]string{node, other})
+			}
+		}
+		return history.FaultLife{F: "one-way", Events: []history.Fault{{Cut: links}}}
+	}
+	hit := func(kind string, nodes ...string) history.FaultLife {
+		return history.FaultLife{F: kind, Events: []history.Fault{{Nodes: nodes}}}
+	}
+	later := cut("n1")
+	later.Start = 20
+	for name, c := range map[string]struct {
+		faults []history.FaultLife
+		old    bool
+	}{
+		"it was cut off":          {[]history.FaultLife{cut("n1"), hit("kill", "n3")}, true},
+		"it was paused":           {[]history.FaultLife{hit("pause", "n1")}, true},
+		"the witness was cut off": {[]history.FaultLife{cut("n1"), cut("n2")}, false},
+		"both were paused":        {[]history.FaultLife{hit("pause", "n1", "n2")}, false},
+		"its disk has failed":     {[]history.FaultLife{cut("n1"), hit("disk-error", "n1")}, false},
+		"the cut came later":      {[]history.FaultLife{later}, false},
+	} {
+		h := &history.History{Faults: c.faults, Operations: []history.Operation{
+			{Call: 0, F: history.Read, Node: "n2"}, {Call: 1, F: history.Read, Node: "n1", ReturnTime: 10}}}
+		r := &checker.Result{Anomalies: []checker.Anomaly{{Name: checker.Reordered, Ops: []int64{0, 1}, Focus: 1},
+			{Name: checker.NonLinearizable, Ops: []int64{1}, Focus: 1},
+			{Name: checker.LostWrite, Ops: []int64{0, 1}, Focus: 1}}}
+		run := &Sighting{Anomalies: []string{checker.Reordered}, Has: []string{"partition"}, Old: OldReads(h, r)}
+		stale := []string{checker.StaleRead}
+		fs := Findings{All: []Finding{{Anomalies: stale, Shows: stale, Needs: run.Has, Runs: []int{1}, Stage: 1}},
+			Seen: func(int) *Sighting { return nil }}
+		explained := fs.Cause(checker.Reordered, run) == 0
+		if slices.Equal(run.Old, run.Anomalies) != c.old || len(run.Old) > 1 || explained != c.old {
+			t.Errorf("%s: the old reads are %v; a stale read explains them: %v", name, run.Old, explained)
+		}
+	}
+}
