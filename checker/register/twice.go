@@ -36,7 +36,7 @@ func (s *valueChains) comebacks() map[int32]*comeback {
 		if w == none || k.ops[w].kind != write {
 			continue // a cas needs its old value again
 		}
-		if c := k.findComeback(w, lastSeen[v], false); c != nil {
+		if c := s.findComeback(w, lastSeen[v], false); c != nil {
 			all[int32(v)] = c
 		}
 	}
@@ -73,7 +73,9 @@ func (k *key) calledAfter(event int64) int {
 
 // findComeback looks for the comeback of the value of a write, up to the operation last. With
 // oneNode, the same node must have shown the value, another one, and the value again.
-func (k *key) findComeback(write, last int32, oneNode bool) (found *comeback) {
+// A value without a write, such as the first one, replaces nothing: it shows a copy that lags.
+func (s *valueChains) findComeback(write, last int32, oneNode bool) (found *comeback) {
+	k := s.key
 	w := &k.ops[write]
 	byNode := make(map[string]*comeback)
 	replacedInTime := false
@@ -103,7 +105,8 @@ func (k *key) findComeback(write, last int32, oneNode bool) (found *comeback) {
 			c.seen = at
 		}
 		follows := at == c.seen || o.call > k.ops[c.seen].ret
-		if o.leaves() != w.to && follows && o.ret < w.ret && k.earlier(c.replaced, at) == at {
+		if o.leaves() != w.to && s.writer[o.leaves()] != none && follows && o.ret < w.ret &&
+			k.earlier(c.replaced, at) == at {
 			c.replaced, replacedInTime = at, true
 		}
 	}
@@ -120,7 +123,7 @@ func (s *valueChains) appliedTwice(all map[int32]*comeback) *finding {
 		if c == nil {
 			continue
 		}
-		proved := k.findComeback(c.write, int32(k.calledAfter(c.to)-1), true)
+		proved := s.findComeback(c.write, int32(k.calledAfter(c.to)-1), true)
 		if proved != nil && !k.restartedDuring(proved) {
 			return s.comebackFinding(checker.DuplicateApply, proved)
 		}
@@ -146,9 +149,6 @@ func (k *key) restartedDuring(c *comeback) bool {
 }
 
 func (s *valueChains) comebackFinding(name string, c *comeback) *finding {
-	ops := []int32{c.write, c.seen, c.replaced, c.again}
-	if w := s.writer[s.valueOf(c.replaced)]; w != none {
-		ops = append(ops, w)
-	}
+	ops := []int32{c.write, c.seen, c.replaced, c.again, s.writer[s.valueOf(c.replaced)]}
 	return &finding{name: name, key: s.key, ops: sorted(ops), focus: c.again, with: c.replaced, back: c}
 }
