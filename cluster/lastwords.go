@@ -140,6 +140,7 @@ func bestLine(text []byte) string {
 func LastLines(log io.ReaderAt, from, to int64) string {
 	const maxBytes, maxLines = 4 << 10, 8
 	text, err := io.ReadAll(io.NewSectionReader(log, max(from, to-longestUsage), min(to-from, longestUsage)))
+	text = []byte(logline.WithoutColours(string(text)))
 	if at := crash().FindIndex(text); at != nil {
 		lines := bytes.SplitAfter(text[at[0]:min(len(text), at[0]+maxBytes)], []byte("\n"))
 		text = bytes.Join(lines[:min(len(lines), maxLines)], nil)

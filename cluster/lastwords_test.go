@@ -33,6 +33,9 @@ func TestLastWords(t *testing.T) {
 
 		"  File \"a\", line 1, in run\n    put()\n  File \"a\", line 7, in put\n    assert n\n           ^\n" +
 			"AssertionError\n": "AssertionError in put: assert n",
+		"panic: runtime error: nil\n\ngoroutine 7 [running]:\na.org/db.Guard()\n\t/g.go:1\npanic({0x1?})\n\t/p.go:2\n" +
+			"runtime.mapassign(0x0)\n\t/m.go:3\na.org/db/log.(*Log).Put(0x1, {0x2})\n\t/l.go:4\nmain.main()\n\t/m.go:5\n": "" +
+			"panic: runtime error: nil, in log.(*Log).Put",
 		"Caused by: a.AssertionError\n\tat a.b.Log.put(Log.java:7)\n": "a.AssertionError in Log.put",
 		"started\nMemoryError\n": "MemoryError",
 

@@ -33,12 +33,16 @@ func LastWords(r *checker.Result) (all []string) {
 	return all
 }
 
+// in marks the function of a runtime error in a reason.
+const in = "@"
+
 // crashReasons returns the beginning of each node's last words, without numbers, paths and values.
 // It keeps the code of an error, and leaves out the words that name no cause.
 func crashReasons(lastWords []string) (reasons []string) {
 	const enough = 12
 	for _, line := range lastWords {
 		line, _, _ = strings.Cut(line, "; ")
+		line, function := logline.CutPlace(line)
 		words := plainWord().FindAllString(values().ReplaceAllString(line, " "), -1)
 		if logline.NamesFunction(line) {
 			reasons = append(reasons, line)
@@ -48,6 +52,9 @@ func crashReasons(lastWords []string) (reasons []string) {
 			words = words[:min(len(words), enough)]
 			if code := errorCode().FindStringSubmatch(line); code != nil {
 				words = append(words, code[1])
+			}
+			if function != "" {
+				words = append(words, in+function)
 			}
 			reasons = append(reasons, strings.Join(words, " "))
 		}
@@ -64,7 +71,7 @@ func SameCrash(a, b []string) (same, sure bool) {
 	sure = len(ours) > 0 && len(theirs) > 0
 	for _, one := range ours {
 		for _, other := range theirs {
-			if one == other && (logline.NamesFunction(one) || !vague().MatchString(one)) {
+			if one == other && (logline.NamesFunction(one) || strings.Contains(one, in) || !vague().MatchString(one)) {
 				return true, true
 			}
 			if one == other || lacksPlace(one, other) || lacksPlace(other, one) ||
@@ -77,8 +84,8 @@ func SameCrash(a, b []string) (same, sure bool) {
 	return same, sure
 }
 
-// lacksPlace reports whether a reason only names the exception with which another one begins.
+// lacksPlace reports whether a reason only names the error with which another one begins.
 func lacksPlace(reason, other string) bool {
 	bare := strings.HasSuffix(reason, "Error") || strings.HasSuffix(reason, "Exception")
-	return bare && strings.HasPrefix(other, reason)
+	return bare && strings.HasPrefix(other, reason) || strings.HasPrefix(other, reason+" "+in)
 }

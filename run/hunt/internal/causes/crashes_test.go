@@ -32,6 +32,12 @@ func TestExplains_Crash(t *testing.T) {
 		{"AssertionError", "AssertionError in put: assert index", "kill", true},
 		{nilMap, nilMap, "kill", true},
 		{nilMap, nilMap, "partition", false},
+		{nilMap + ", in db.Put", nilMap + ", in db.Put", "partition", true},
+		{nilMap + ", in db.Put", nilMap + ", in db.Put2", "kill", false},
+		{nilMap, nilMap + ", in db.Put", "kill", true},
+		{nilMap, nilMap + ", in db.Put", "partition", false},
+		{"panic: runtime error: index out of range, in db.Put", "panic: runtime error: index out of range, in db.Get",
+			"kill", true},
 	} {
 		own := []string{checker.CrashedNode}
 		f := &Finding{Anomalies: own, LastWords: crash(c.known), Shows: own, Needs: []string{"kill"}, Stage: 1}
