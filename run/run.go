@@ -19,6 +19,7 @@ import (
 	"schism/internal/pending"
 	"schism/nemesis"
 	"schism/run/internal/health"
+	"schism/run/internal/hooks"
 	"schism/run/internal/machine"
 	"schism/run/internal/observer"
 	"schism/scenario"
@@ -264,7 +265,7 @@ func (r *run) start(ctx context.Context) error {
 	}
 	if err != nil {
 		r.cluster = nil
-		return fmt.Errorf("start the cluster: %w", err)
+		return fmt.Errorf("%w: %w", hooks.ErrStart, err)
 	}
 	system, _ := r.s.Cluster.Options.(systems.Leader)
 	r.watch = observer.New(observer.Config{

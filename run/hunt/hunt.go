@@ -58,6 +58,7 @@ type hunt struct {
 
 	interrupted  func() bool // reports whether the caller has ended the hunt
 	saysOvertime sync.Once
+	saysStarts   sync.Once
 
 	jobs     *jobs
 	examiner examiner
@@ -65,6 +66,7 @@ type hunt struct {
 	skipped  atomic.Int64 // runs in a row to which no recipe applied
 	formed   sync.Map     // the shapes of the clusters that have become ready
 	answered sync.Map     // the same, each with a workload whose requests it has answered rightly
+	starts   sync.Map     // see playUntilStarted
 	playing  sync.Map     // when each run that goes on began, by its directory
 
 	choosing sync.Mutex // the recipes take their turns one run at a time; it is taken before mu
@@ -132,7 +134,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	o.Hunt.Sparing = true
 	h.locked(func() { o.Hunt.Startup = h.state.Learned.Startup })
-	shape := fmt.Sprint(s.Nodes(), s.Layout().Spares, s.Choice) // a scenario may suit only some of these
+	shape := shapeOf(s)
 	o.Hunt.Formed = func() bool {
 		_, formed := h.formed.Load(shape)
 		return formed
@@ -286,7 +288,7 @@ func (h *hunt) catchUp(ctx context.Context) (err error) {
 func (h *hunt) once(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
 	h.playing.Store(dir, time.Now())
 	defer h.playing.Delete(dir)
-	return h.play(ctx, s, dir, on)
+	return h.playUntilStarted(ctx, s, dir, on)
 }
 
 // ended reports whether the hunt is over. A connection notices the deadline before ctx has ended.

@@ -1,7 +1,13 @@
 // Package hooks has the options of a run that only the hunt sets.
 package hooks
 
-import "time"
+import (
+	"errors"
+	"time"
+)
+
+// ErrStart begins the error of a run whose nodes have not all started.
+var ErrStart = errors.New("start the cluster")
 
 // Hunt changes how a run is checked and how it ends. The zero value changes nothing.
 type Hunt struct {
