@@ -93,12 +93,12 @@ func (e *examiner) findControl(
 			shrink.Fit(c.Scenario, e.state.Learned.Startup)
 		})
 		t, err = e.repeat(ctx, f, c.Scenario, "a control "+c.What, func(t tally) int {
-			if t = e.besideDuplicates(f, t); t.valid+t.vacuous+t.cut < t.runs || t.vacuous > runs/2 {
+			if t.valid+t.vacuous+t.cut < t.runs || t.vacuous > runs/2 {
 				return 0
 			}
 			return runs - t.valid
 		})
-		if t = e.besideDuplicates(f, t); err != nil || runs > 0 && t.valid >= runs && t.valid+t.vacuous+t.cut == t.runs {
+		if err != nil || runs > 0 && t.valid >= runs && t.valid+t.vacuous+t.cut == t.runs {
 			return c, t, err
 		}
 		if err = e.keepIfOther(f, c, t); err != nil {
@@ -108,33 +108,20 @@ func (e *examiner) findControl(
 	return none, t, err
 }
 
-// allowsDuplicates reports whether the control of a finding may have a duplicate-apply, because
-// another finding has that. A system that sends writes again does so under nearly any fault or
-// load, and would leave all other findings without a control.
-func (s *State) allowsDuplicates(f *Finding) bool {
-	return !slices.Contains(f.Shows, checker.DuplicateApply) && f.Anomalies[0] != checker.NonLinearizable &&
-		!s.lacks(checker.DuplicateApply)
-}
-
-// besideDuplicates counts the runs as valid whose only anomaly is an allowed duplicate-apply.
-func (e *examiner) besideDuplicates(f *Finding, t tally) tally {
-	e.locked(func() {
-		if e.state.allowsDuplicates(f) {
-			t.valid += t.duplicates
-		}
-	})
-	return t
-}
-
 // controls returns the scenarios that may be a control, first the present one. Those come last
 // whose runs were not all valid during the shrinking: another bug may leave them stuck for minutes.
+// A control may have the anomalies that no run can avoid.
 func (e *examiner) controls(f *Finding, now *shrink.Candidate) []shrink.Change {
+	var allowed []string
+	e.locked(func() { allowed = e.state.causes().Unavoidable(f.asCause(), slices.Index(e.state.Findings, f)) })
 	var first, clean, troubled []shrink.Change
 	for c := range now.Controls() {
-		switch t, err := e.tallyOf(f, c.Scenario); {
+		t, err := e.tallyOf(f, c.Scenario)
+		c.Scenario.Expect.Allow = union(slices.Clone(allowed), c.Scenario.Expect.Allow)
+		switch {
 		case c.What == f.Control:
 			first = append(first, c)
-		case err == nil && e.besideDuplicates(f, *t).valid == t.runs:
+		case err == nil && (t.valid == t.runs || allowed != nil && t.found+t.cut == 0):
 			clean = append(clean, c)
 		default:
 			troubled = append(troubled, c)
@@ -144,9 +131,6 @@ func (e *examiner) controls(f *Finding, now *shrink.Candidate) []shrink.Change {
 }
 
 func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {
-	if e.state.allowsDuplicates(f) {
-		c.Scenario.Expect.Allow = union([]string{checker.DuplicateApply}, c.Scenario.Expect.Allow)
-	}
 	s, err := shrink.Brief(c.Scenario)
 	if err != nil {
 		return err
@@ -159,13 +143,22 @@ func (e *examiner) writeControl(f *Finding, c shrink.Change, t tally) error {
 	if t.valid < t.runs {
 		outcome = fmt.Sprintf("%d runs were valid, and %d proved nothing", t.valid, t.runs-t.valid)
 	}
-	if t.duplicates > 0 {
-		outcome += fmt.Sprintf(", apart from the %s of another finding in %d", checker.DuplicateApply, t.duplicates)
-	}
+	f.Allows = slices.DeleteFunc(slices.Clone(c.Scenario.Expect.Allow), func(name string) bool {
+		return slices.Contains(e.state.Ignore, name)
+	})
+	outcome += f.apart()
 	if f.Control != c.What {
 		e.o.Say("%s has a control: %s, %s", f.Name, c.What, outcome)
 	}
 	f.Control = c.What
 	head := comment(fmt.Sprintf("The control of %s.yaml: %s, %s.", f.Name, c.What, outcome))
 	return replace(e.controlFile(f), append([]byte(head), text...))
+}
+
+// apart names the anomalies of other findings that the control of this one may have.
+func (f *Finding) apart() string {
+	if len(f.Allows) == 0 {
+		return ""
+	}
+	return ", apart from " + checker.ShowList(f.Allows)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -104,23 +105,31 @@ func TestControl_CleanFirst(t *testing.T) {
 	}
 }
 
-// Any run may have a write twice. That is a finding of its own, and the loss still gets a control.
-func TestControl_BesideDuplicates(t *testing.T) {
-	system := buggy(on("lost-write", "kill"))
-	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
-		r, err := system(ctx, s, dir, on)
-		if r.Verdict == checker.Valid {
-			r.Verdict, r.Anomalies = checker.Invalid, []checker.Anomaly{{Name: checker.DuplicateApply}}
+// Any run may have a write twice, or a stale read. That is a finding of its own, and the loss still
+// gets a control.
+func TestControl_BesideUnavoidable(t *testing.T) {
+	for always, want := range map[string][]string{
+		checker.DuplicateApply: {checker.DuplicateApply},
+		checker.StaleRead:      {checker.NonLinearizable, checker.Reordered, checker.StaleRead},
+	} {
+		system := buggy(on("lost-write", "kill"))
+		h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			r, err := system(ctx, s, dir, on)
+			if r.Verdict == checker.Valid {
+				r.Verdict, r.Anomalies = checker.Invalid, []checker.Anomaly{{Name: always}}
+				r.AsExpected = slices.Contains(s.Expect.Allow, always)
+			}
+			return r, err
+		}, "{kill: n2, for: 1s}", "{wait: 1s}")
+		if err := h.examiner.examineAll(t.Context()); err != nil || len(h.state.Findings) != 2 {
+			t.Fatalf("the findings are %v; error: %v", described(h.state), err)
 		}
-		return r, err
-	}, "{kill: n2, for: 1s}")
-	if err := h.examiner.examineAll(t.Context()); err != nil || len(h.state.Findings) != 2 {
-		t.Fatalf("the findings are %v; error: %v", described(h.state), err)
-	}
-	loss, twice := h.state.Findings[0], h.state.Findings[1]
-	s, err := scenario.Load(h.findings().controlFile(loss))
-	if err != nil || !slices.Equal(s.Expect.Allow, []string{checker.DuplicateApply}) || twice.Control != "" {
-		t.Errorf("the controls are %q and %q; error: %v", loss.Control, twice.Control, err)
+		loss, other := h.state.Findings[0], h.state.Findings[1]
+		s, err := scenario.Load(h.findings().controlFile(loss))
+		if err != nil || !slices.Equal(s.Expect.Allow, want) || other.Control != "" ||
+			!strings.HasSuffix(loss.Often(), "apart from "+checker.ShowList(want)+".") {
+			t.Errorf("%s The other control is %q; error: %v", loss.Often(), other.Control, err)
+		}
 	}
 }
 

@@ -187,7 +187,10 @@ func (f *Finding) Often() string {
 		return "It seems to come back. The hunt has not finished the smallest scenario, its count and its control."
 	case !f.Examined && f.Control != "":
 		return fmt.Sprintf("%d of %d runs of its scenario find it. It is valid %s. The hunt has not finished its "+
-			"settings and its count.", f.Failed, f.Of, f.Control)
+			"settings and its count.", f.Failed, f.Of, f.Control+f.apart())
+	case !f.Examined && cameBack && f.Ready && len(f.Has) == 0:
+		return fmt.Sprintf("%d of %d runs of its scenario find it. It needs no fault, so it has no control. The hunt "+
+			"has not finished its settings and its count.", f.Failed, f.Of)
 	case !f.Examined && cameBack:
 		return fmt.Sprintf("%d of %d runs of its scenario find it. The hunt has not finished the smallest scenario "+
 			"and its control.", f.Failed, f.Of)
@@ -204,7 +207,8 @@ func (f *Finding) Often() string {
 	case f.Control == "":
 		return fmt.Sprintf("%d of %d runs of the smallest scenario find it. It has no control.", f.Failed, f.Of)
 	}
-	return fmt.Sprintf("%d of %d runs of the smallest scenario find it. It is valid %s.", f.Failed, f.Of, f.Control)
+	return fmt.Sprintf("%d of %d runs of the smallest scenario find it. It is valid %s.", f.Failed, f.Of,
+		f.Control+f.apart())
 }
 
 // earlier names the runs that may have caused the anomaly, as long as its own scenario is not known

@@ -31,7 +31,6 @@ type tally struct {
 
 	found, valid, vacuous, runs int
 	cut                         int           // of the runs: they took longer than shrinking waits
-	duplicates                  int           // of the runs: their only anomaly was a duplicate-apply
 	failedBefore, before        int           // see after
 	shortest                    time.Duration // of the runs that did not find it
 	longest                     time.Duration // of those that did, with the start of the cluster
@@ -231,7 +230,7 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 		return move(one.dir, t.dir)
 	}
 	if t.found == old.found && one.cut {
-		t.cut, t.valid, t.vacuous, t.duplicates = t.cut+1, old.valid, old.vacuous, old.duplicates
+		t.cut, t.valid, t.vacuous = t.cut+1, old.valid, old.vacuous
 	}
 	if t.found == old.found && f.Share == 0 {
 		e.locked(func() { f.Missed++ })
@@ -297,12 +296,10 @@ func (t *tally) add(r *checker.Result, anomalies []string) bool {
 			t.times[name]++
 		}
 		return true
-	case r.Verdict == checker.Valid || r.AsExpected: // apart from what the user ignores
+	case r.Verdict == checker.Valid || r.AsExpected: // apart from what its scenario allows
 		t.valid++
 	case r.Verdict == checker.Vacuous:
 		t.vacuous++
-	case slices.Equal(anomalies, []string{checker.DuplicateApply}):
-		t.duplicates++
 	}
 	t.shortest = min(cmp.Or(t.shortest, took(r)), took(r))
 	return false

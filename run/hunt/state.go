@@ -128,8 +128,10 @@ type Finding struct {
 	Needs   []string `json:"needs,omitempty"`
 	Shows   []string `json:"shows,omitempty"`
 	Aliases []string `json:"aliases,omitempty"`
-	// Control is the change after which the scenario is valid; empty: none is known.
-	Control string `json:"control,omitempty"`
+	// Control is the change after which the scenario is valid; empty: none is known. Allows are the
+	// anomalies of other findings that it may have even then.
+	Control string   `json:"control,omitempty"`
+	Allows  []string `json:"allows,omitempty"`
 	// Known is the name of the known finding that it is; empty: it is new. Tested are the other
 	// faults of its runs. If it is known, they have run without its own. If not, a run with them
 	// has also shown it without them.

@@ -290,7 +290,7 @@ func (fs Findings) Suspects(f Finding, i int) []int {
 
 // mayLeadTo reports whether an anomaly may be a further symptom of the finding. Lost data can do
 // anything. But outages and crashes seldom share a cause with wrong answers. And every run has the
-// faults of a finding that needs none, so only its own anomalies count.
+// faults of a finding that needs none, so only its own anomalies count, by any name.
 func (f Finding) mayLeadTo(anomaly string) bool {
 	stops := func(name string) bool {
 		return slices.Contains([]string{checker.CrashedNode, checker.NoRecovery, checker.Unavailable,
@@ -298,7 +298,7 @@ func (f Finding) mayLeadTo(anomaly string) bool {
 	}
 	return slices.ContainsFunc(f.Shows, func(own string) bool {
 		if len(f.Needs) == 0 {
-			return symptom(own) == symptom(anomaly)
+			return symptom(own) == symptom(anomaly) || slices.Contains(otherNames[own], anomaly)
 		}
 		return own == checker.LostWrite || stops(own) == stops(anomaly)
 	})
