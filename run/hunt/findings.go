@@ -158,7 +158,8 @@ func (fs findings) reassign() {
 }
 
 // release takes from a finding the runs that may belong to another one. Those from which it has
-// once started stay, unless they lack its faults.
+// once started stay, unless they lack its faults. So do those that another finding has tried in its
+// search for a scenario: it must not try them again.
 func (fs findings) release(f *Finding) {
 	s, first := fs.state, f.Runs[0]
 	f.Runs = slices.DeleteFunc(f.Runs, func(n int) bool {
@@ -166,8 +167,10 @@ func (fs findings) release(f *Finding) {
 		if n == first || seen == nil {
 			return false
 		}
-		isFirst := slices.ContainsFunc(s.Findings, func(other *Finding) bool { return other.Runs[0] == n })
-		seen.Fixed = isFirst || seen.Fixed && (f.asCause().Fits(seen.until(f.Anomalies[0])) || s.sameResend(f, n))
+		seen.Fixed = slices.ContainsFunc(s.Findings, func(g *Finding) bool {
+			tried := seen.Fixed && (g == f || g.Share == 0 && slices.Contains(g.Runs, n))
+			return g.Runs[0] == n || tried && (g.asCause().Fits(seen.until(g.Anomalies[0])) || s.sameResend(g, n))
+		})
 		return !seen.Fixed
 	})
 }

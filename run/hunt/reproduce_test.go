@@ -126,6 +126,21 @@ func TestComeBack_AnotherRun(t *testing.T) {
 	}
 }
 
+// A rare anomaly shares its runs with a crash that needs other faults. Its finding must remember
+// which of them it has tried, or it would take turns between two of them forever.
+func TestComeBack_SharedRuns(t *testing.T) {
+	h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}", "{kill: all, for: 1s}")
+	f := h.state.Findings[0]
+	h.state.Findings = append(h.state.Findings, &Finding{Name: "crash", Anomalies: []string{checker.CrashedNode},
+		Runs: []int{9, 1, 2}, Needs: []string{"pause"}, Stage: 1, Share: 1})
+	for i, want := range []bool{true, false} {
+		if again := h.examiner.tryAnother(f); again != want {
+			t.Errorf("attempt %d starts from run %d", i+1, f.Runs[0])
+		}
+		h.findings().reassign()
+	}
+}
+
 // A race comes back in three of four runs by luck, and then only at one kill in ten. No smaller
 // scenario shows it so often, but that does not mean that it needs the pause.
 func TestComeBack_Luck(t *testing.T) {
