@@ -58,8 +58,8 @@ func TestComeback(t *testing.T) {
 func TestComeback_FirstValue(t *testing.T) {
 	h := script(t, "1 c1 n1 write x 1\n2 c2 n2 read x\n2.1 c2 ok 1\n3 c2 n2 read x\n3.1 c2 ok null\n"+
 		"4 c2 n2 read x\n4.1 c2 ok 1\n20 c1 ok")
-	if found := (Checker{}).Check(t.Context(), h).Anomalies; len(found) != 1 || found[0].Name != "non-linearizable" ||
-		strings.Contains(found[0].Message, "twice") {
+	if found := (Checker{}).Check(t.Context(), h).Anomalies; len(found) != 1 || found[0].Name != "reordered" ||
+		!strings.Contains(found[0].Message, "read x = nil from n2 at 3.000 s, although client 2 had seen the newer") {
 		t.Errorf("got %+v", found)
 	}
 }

@@ -127,10 +127,11 @@ func (s *valueChains) sweep(zones []zone) *conflict {
 }
 
 // overlapping returns the conflict between two blocks. Of the two operations that came too late,
-// the focus is the one that was called later.
+// the focus is the one that was called later, unless the first block has the initial value. No
+// operation has brought that back.
 func (s *valueChains) overlapping(a, b *zone) *conflict {
 	focus, with := a.sOp, b.fOp
-	if s.key.ops[b.sOp].call > s.key.ops[focus].call {
+	if a.fOp != none && s.key.ops[b.sOp].call > s.key.ops[focus].call {
 		focus, with = b.sOp, a.fOp
 	}
 	return &conflict{kind: zonesOverlap, focus: focus, with: with, ops: s.withEvidence(a.fOp, a.sOp, b.fOp, b.sOp)}
