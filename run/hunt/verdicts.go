@@ -145,6 +145,7 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 		}
 	}
 	seen.Early, seen.Old = causes.EarlyReads(past, r), causes.OldReads(past, r)
+	seen.Lagging = causes.LaggingReads(past, r)
 	for before := n - earlier; before < n; before++ {
 		seen.Earlier = append(seen.Earlier, before)
 	}

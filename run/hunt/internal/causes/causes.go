@@ -20,7 +20,7 @@
 //   - If clients have only seen unanswered writes that vanish, the name of the anomaly and the
 //     files do not matter. Such a finding explains no loss of an acknowledged write.
 //   - A stale read also explains an old value at a node that was cut off or paused, if only a
-//     read at another node shows the newer one.
+//     read at another node shows the newer one. If it needs no fault, that holds for any node.
 //   - If a system does not come back, its nodes mostly repeat an error, or log a new one after
 //     the last fault. Two runs with only different errors have different causes, and so has a run
 //     without any. An outage in such a run has the same cause.
@@ -56,6 +56,7 @@ type Sighting struct {
 	Resends   []string          `json:"resends,omitempty"`    // the anomalies for which IsResend holds
 	Early     []string          `json:"early,omitempty"`      // see EarlyReads
 	Old       []string          `json:"old,omitempty"`        // see OldReads
+	Lagging   []string          `json:"lagging,omitempty"`    // see LaggingReads
 	Has       []string          `json:"has,omitempty"`        // the traits of its scenario
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt
@@ -166,10 +167,8 @@ func (fs Findings) Cause(anomaly string, in *Sighting) int {
 			best = i
 		}
 	}
-	if best < 0 && in != nil && slices.Contains(in.Old, anomaly) {
-		stale := *in
-		stale.Has, stale.Before = in.Until(anomaly), nil
-		return fs.Cause(checker.StaleRead, &stale)
+	if best < 0 && in != nil {
+		return fs.asStaleRead(anomaly, in)
 	}
 	return best
 }

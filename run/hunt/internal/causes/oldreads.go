@@ -1,6 +1,7 @@
 package causes
 
 import (
+	"bytes"
 	"slices"
 
 	"schism/checker"
@@ -14,6 +15,20 @@ import (
 // proofs, the node that has missed a value was cut off or paused, and the one that has shown it was
 // not. It is the other way round if a node shows a write too early, and then loses it.
 func OldReads(h *history.History, r *checker.Result) []string {
+	return missedReads(h, r, func(missed, witness *history.Operation) bool { return wasApart(h, missed, witness.Node) })
+}
+
+// LaggingReads returns those anomalies of a run that any node can cause if it lags behind. Two
+// lists may differ in more than their age, so they do not count.
+func LaggingReads(h *history.History, r *checker.Result) []string {
+	return missedReads(h, r, func(_, witness *history.Operation) bool {
+		return !bytes.HasPrefix(witness.Output, []byte("["))
+	})
+}
+
+// missedReads returns the anomalies in all of whose proofs a read misses what other reads have
+// shown, and something holds for each of those.
+func missedReads(h *history.History, r *checker.Result, holds func(missed, witness *history.Operation) bool) []string {
 	return always(r, func(a checker.Anomaly) bool {
 		missed := h.Operation(a.Focus)
 		if !slices.Contains(otherNames[checker.StaleRead], a.Name) || missed == nil || missed.F != history.Read {
@@ -22,13 +37,28 @@ func OldReads(h *history.History, r *checker.Result) []string {
 		witnesses := 0
 		for _, call := range a.Ops {
 			if o := h.Operation(call); o != nil && call != a.Focus && o.F == history.Read {
-				if witnesses++; !wasApart(h, missed, o.Node) {
+				if witnesses++; !holds(missed, o) {
 					return false
 				}
 			}
 		}
 		return witnesses > 0
 	})
+}
+
+// asStaleRead returns the finding that explains an anomaly as a stale read, or -1.
+func (fs Findings) asStaleRead(anomaly string, in *Sighting) int {
+	old := slices.Contains(in.Old, anomaly)
+	if !old && !slices.Contains(in.Lagging, anomaly) {
+		return -1
+	}
+	stale := *in
+	stale.Has, stale.Before = in.Until(anomaly), nil
+	i := fs.Cause(checker.StaleRead, &stale)
+	if i < 0 || old || fs.All[i].known() && len(OfFaults(fs.All[i].Needs)) == 0 {
+		return i
+	}
+	return -1
 }
 
 // wasApart reports whether the node of an operation was cut off or paused, and another one was not.

@@ -50,3 +50,23 @@ func TestOldReads(t *testing.T) {
 		}
 	}
 }
+
+// Only a stale read that needs no fault explains an old value at a healthy node.
+func TestLaggingReads(t *testing.T) {
+	for _, c := range []struct {
+		shown string
+		needs []string
+		want  int
+	}{{"2", nil, 0}, {"2", []string{"kill"}, -1}, {"[2,1]", nil, -1}} {
+		h := &history.History{Operations: []history.Operation{
+			{Call: 0, F: history.Read, Output: []byte(c.shown)}, {Call: 1, F: history.Read}}}
+		r := &checker.Result{Anomalies: []checker.Anomaly{{Name: checker.Reordered, Ops: []int64{0, 1}, Focus: 1}}}
+		run := &Sighting{Anomalies: []string{checker.Reordered}, Has: c.needs, Lagging: LaggingReads(h, r)}
+		stale := []string{checker.StaleRead}
+		fs := Findings{All: []Finding{{Anomalies: stale, Shows: stale, Needs: c.needs, Runs: []int{1}, Stage: 1}},
+			Seen: func(int) *Sighting { return nil }}
+		if got := fs.Cause(checker.Reordered, run); got != c.want {
+			t.Errorf("%+v: the cause is %d", c, got)
+		}
+	}
+}
