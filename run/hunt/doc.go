@@ -66,7 +66,8 @@
 //     If the result fails only seldom, it came so far by luck, and step 1 begins once more.
 //  3. Find a control. It lacks faults, an entry of cluster.options or a feature of the workload,
 //     and has the same command, client and checks. It must be valid 5 to 30 times, because a
-//     scenario that fails one run in five often passes five in a row.
+//     scenario that fails one run in five often passes five in a row. It allows the anomalies of
+//     other findings that no run can avoid.
 //
 // If another of its runs has further faults, the hunt then tests whether that run needs them, and
 // so has another cause (further.go). When all findings are ready, each is polished:
