@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/nemesis"
 	"schism/run/hunt/internal/causes"
@@ -56,6 +57,28 @@ nemesis:
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+// A cut lasts as long without a fault inside it, or that fault would seem to be the cause.
+func TestControls_KeepTime(t *testing.T) {
+	for inner, want := range map[string]time.Duration{
+		"{wait: 2s}, {pause: n1, meanwhile: [{wait: 5s}]}, {wait: 3s}":       10 * time.Second,
+		"{wait: 2s}, {pause: n1, for: 10ms}, {wait: 3s}":                     5 * time.Second,
+		"{pause: n1, meanwhile: [{wait: 5s}, {kill: n2, for: 2s}]}":          7 * time.Second,
+		"{wait: 2s}, {pause: n1, meanwhile: [{until: written, within: 9s}]}": 2 * time.Second,
+	} {
+		now := read(t, "name: found\nworkload: {duration: 1m}\n"+
+			"nemesis: [{sequence: [{partition: [leader, rest], meanwhile: ["+inner+"]}]}]")
+		var got time.Duration
+		for c := range now.Controls() {
+			if c.What == "without pause: n1" {
+				got = shortest(c.Scenario.Nemesis[0].Steps...)
+			}
+		}
+		if got != want {
+			t.Errorf("without the pause in [%s], the cut lasts %v, want %v", inner, got, want)
+		}
 	}
 }
 

@@ -112,7 +112,7 @@ func (d *draft) remove(faults []*nemesis.Step) {
 		})
 	}
 	for i, e := range d.schedule {
-		begin, left := firstWaits(e.Steps), withoutIdleRounds(remaining(e.Steps, gone))
+		begin, left := firstWaits(e.Steps), withoutIdleRounds(remaining(e.Steps, gone, false))
 		if len(begin) > 0 { // the cluster has nothing to recover from before the first fault
 			left = slices.Concat(begin, left[len(firstWaits(left)):])
 		}
@@ -128,29 +128,43 @@ func (d *draft) remove(faults []*nemesis.Step) {
 }
 
 // remaining returns the steps of a list that are not gone. Of the waits on both sides of a fault
-// that is gone, the later ones stay, so a sequence keeps its end.
-func remaining(steps []nemesis.Step, gone []*nemesis.Step) (left []nemesis.Step) {
+// that is gone, the later ones stay, so a sequence keeps its end. Inside a fault that stays, a wait
+// takes the place of a long one. Else a cut would end before the failover, and a control would
+// blame the fault that only made it last.
+func remaining(steps []nemesis.Step, gone []*nemesis.Step, inside bool) (left []nemesis.Step) {
 	for i, step := range steps {
+		stays := !slices.Contains(gone, &steps[i])
 		if len(step.Meanwhile) > 0 {
-			step.Meanwhile = remaining(step.Meanwhile, gone)
+			step.Meanwhile = remaining(step.Meanwhile, gone, inside || stays && step.Fault.Kind() != "load")
 			kind, _ := nemesis.Find(step.Fault.Kind())
 			if len(step.Meanwhile) == 0 && kind.Form.Class != nemesis.Changes { // these end by themselves
 				step.For = time.Second
 			}
 		}
 		first := slices.IndexFunc(step.Meanwhile, func(s nemesis.Step) bool { return hasFault(s) || isMoment(s) })
-		switch {
-		case !slices.Contains(gone, &steps[i]):
+		var kept []nemesis.Step
+		if first >= 0 { // earlier steps wait for an effect of the fault that is gone
+			kept = step.Meanwhile[first:]
+		}
+		switch lost := shortest(step) - shortest(kept...); {
+		case stays:
 			left = append(left, step)
-		case first >= 0: // earlier steps wait for an effect of the fault that is gone
-			left = append(left, step.Meanwhile[first:]...)
+		case inside && lost > time.Second:
+			left = slices.Concat(left, []nemesis.Step{{For: lost}}, kept)
+		case first >= 0:
+			left = append(left, kept...)
 		case hasFault(step) && i+1 < len(steps) && isPlainWait(steps[i+1]):
-			for len(left) > 0 && isWait(left[len(left)-1]) {
+			for len(left) > 0 && isWait(left[len(left)-1]) && !(inside && shortest(left[len(left)-1]) > time.Second) {
 				left = left[:len(left)-1]
 			}
 		}
 	}
 	return left
+}
+
+// shortest returns how long some steps take if no condition keeps them waiting.
+func shortest(steps ...nemesis.Step) time.Duration {
+	return nemesis.Schedule{{Steps: steps}}.Shortest(0)
 }
 
 // withoutIdleRounds drops the reads and recoveries at the beginning of a sequence. Such reads have
