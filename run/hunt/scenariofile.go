@@ -125,11 +125,13 @@ func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
 	}
 	until := func(proof *checker.Anomaly) []string {
 		if s, err := stored.StruckScenario(proof); err == nil {
-			return fs.traits(&shrink.Candidate{Scenario: s, Text: whole.Text}) // the settings are the same
+			part := &shrink.Candidate{Scenario: s, Text: whole.Text} // the settings are the same
+			return union(fs.traits(part), causes.Files(s, stored.FilesMet(proof)...))
 		}
 		return nil
 	}
-	seen.Has, seen.Before = fs.traits(whole), make(map[string][]string)
+	seen.Has = union(fs.traits(whole), causes.Files(whole.Scenario, stored.FilesMet(nil)...))
+	seen.Before = make(map[string][]string)
 	var proved time.Duration
 	for _, name := range seen.Anomalies {
 		proved = max(proved, stored.ProvedAt(proofOf(r, name)))

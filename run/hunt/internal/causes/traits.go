@@ -14,14 +14,18 @@ import (
 
 const filesPrefix = "files."
 
-// Files returns a trait for each kind of file at whose calls the faults of a scenario strike.
-func Files(s *scenario.Scenario) (traits []string) {
-	s.Nemesis.Each(func(step *nemesis.Step) {
-		add := func(files string) {
-			if files != "" && files != "*" {
-				traits = append(traits, filesPrefix+files)
-			}
+// Files returns a trait for each kind of file at whose calls the faults of a scenario strike, or
+// which they have met in a run.
+func Files(s *scenario.Scenario, met ...string) (traits []string) {
+	add := func(files string) {
+		if files != "" && files != "*" && files != "." {
+			traits = append(traits, filesPrefix+files)
 		}
+	}
+	for _, files := range met {
+		add(files)
+	}
+	s.Nemesis.Each(func(step *nemesis.Step) {
 		if m := step.Until.Moment(); m != nil {
 			add(m.Files)
 		}

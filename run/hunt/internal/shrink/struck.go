@@ -144,6 +144,19 @@ func aimAtFiles(fault nemesis.Fault, met, nodes []string) {
 	}
 }
 
+// FilesMet returns the kinds of files whose calls had failed or hung when an anomaly was proved, or
+// when the run ended if proof is nil. Its scenario may not name them.
+func (r Run) FilesMet(proof *checker.Anomaly) (kinds []string) {
+	for _, f := range r.past.Struck() {
+		for _, file := range f.Resolved().Met {
+			if f.Start <= r.ProvedAt(proof) {
+				kinds = append(kinds, logline.Glob(file, r.past.Header.Nodes...))
+			}
+		}
+	}
+	return kinds
+}
+
 // nameOne replaces the selector `one` in a fault by the node that it chose. Else another node is
 // struck when the scenario loses a step or its seed, and the shrinking keeps a second fault only as
 // a second chance. The nodes that a smaller cluster lacks get no name.

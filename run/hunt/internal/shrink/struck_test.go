@@ -64,6 +64,19 @@ func TestStruck(t *testing.T) {
 	}
 }
 
+// An error that may strike at any file has the trait of those that it has met.
+func TestFilesMet(t *testing.T) {
+	r := stored(t, "[{sequence: [{disk-error: {at: one, call: fsync, times: 3}}]}]", "n1")
+	s, err := r.StruckScenario(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	own, met := causes.Files(s), causes.Files(s, r.FilesMet(nil)...)
+	if len(own) > 0 || !slices.Equal(met, []string{"files.wal/*.log"}) {
+		t.Errorf("the scenario has the traits %v, and the run %v", own, met)
+	}
+}
+
 // A fault of `one` stays with its node, unless a smaller cluster lacks that.
 func TestStruck_ByName(t *testing.T) {
 	r := stored(t, "[{sequence: [{kill: one, for: 1s}, {pause: one, for: 1s}, {partition: [one, rest], for: 1s}]}]",
