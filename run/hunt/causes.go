@@ -19,6 +19,9 @@ func (f *Finding) asCause() causes.Finding {
 // causes returns the findings as they are now, in the same order.
 func (s *State) causes() causes.Findings {
 	fs := causes.Findings{Seen: func(n int) *causes.Sighting { return (*causes.Sighting)(s.Seen[n]) }}
+	if len(s.Harmless) <= mostHarmless { // else it lacks some
+		fs.Harmless = s.Harmless
+	}
 	for _, f := range s.Findings {
 		fs.All = append(fs.All, f.asCause())
 	}

@@ -62,9 +62,10 @@ type State struct {
 	// Cut is the last run that the end of the hunt has cut short; 0: there is none.
 	Cut int `json:"cut,omitempty"`
 	// Seen has what each run found, by its number. Learned has what the runs showed about the
-	// system. Both are for the hunt alone.
-	Seen    map[int]*sighting `json:"seen,omitempty"`
-	Learned experience        `json:"learned,omitzero"`
+	// system, and Harmless the errors in the logs of valid runs. These are for the hunt alone.
+	Seen     map[int]*sighting `json:"seen,omitempty"`
+	Learned  experience        `json:"learned,omitzero"`
+	Harmless []string          `json:"harmless,omitempty"`
 }
 
 // Finding is one cause of anomalies.

@@ -11,7 +11,7 @@ import (
 	"schism/internal/logtime"
 )
 
-// All stuck systems look alike to their clients. The errors in their logs set the causes apart.
+// This file reads the errors by which the package causes tells stuck systems apart.
 
 // stuckErrors returns the errors of a stored run whose system has not come back. once is true if
 // the nodes have logged them after the last fault, and then kept quiet.
@@ -37,6 +37,26 @@ func lastErrors(dir string) (kinds []string) {
 		}
 	}
 	return kinds
+}
+
+// mostHarmless limits State.Harmless. The kinds of errors of some systems never end.
+const mostHarmless = 500
+
+// noteHarmless keeps the errors in the logs of a valid run.
+func (h *hunt) noteHarmless(n int) {
+	var kinds []string
+	dir := h.runDir(n)
+	nodes := loggingNodes(dir)
+	for _, node := range nodes {
+		for _, line := range logtime.Errors(os.DirFS(dir), node, nodes) {
+			kinds = append(kinds, errorOf(line.Text, nodes))
+		}
+	}
+	h.locked(func() {
+		if len(h.state.Harmless) <= mostHarmless {
+			h.state.Harmless = union(h.state.Harmless, kinds)
+		}
+	})
 }
 
 // logSizes returns the size of each node's log in a directory.

@@ -17,6 +17,8 @@ func (h *hunt) judged(n, earlier int, r *checker.Result) {
 	var seen *sighting
 	if r != nil && len(h.state.news(r)) > 0 {
 		seen = h.sight(n, earlier, r)
+	} else if r != nil && r.Verdict == checker.Valid {
+		h.noteHarmless(n)
 	}
 	h.update(func() {
 		verdict := noVerdict

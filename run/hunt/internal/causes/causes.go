@@ -20,7 +20,8 @@
 //   - If clients have only seen unanswered writes that vanish, the name of the anomaly and the
 //     files do not matter. Such a finding explains no loss of an acknowledged write.
 //   - A stale read also explains an old value at a node that was cut off or paused, if only a
-//     read at another node shows the newer one. If it needs no fault, that holds for any node.
+//     read at another node shows the newer one. The same holds for a node with a stale read in that
+//     run, and for any node if the finding needs no fault.
 //   - If a system does not come back, its nodes mostly repeat an error, or log a new one after
 //     the last fault. Two runs with only different errors have different causes, and so has a run
 //     without any. An outage in such a run has the same cause.
@@ -29,7 +30,8 @@
 //     need what they lack. Outages with and without large values stay apart until then.
 //   - A finding that needs a kill gets runs with a power loss or a disk error only after one of
 //     them has shrunk to that kill. Likewise, one that needs no fault gets runs with faults only
-//     after one has shrunk to it, and the same again for those two.
+//     after one has shrunk to it, and the same again for those two. A stuck system need not wait
+//     for that if it has the errors of the finding, and no valid run has logged those.
 //   - Two findings are one if they need the same faults, and share an anomaly. If one needs more
 //     faults than the other, both stay. A loss joins only a finding that misses acknowledged
 //     writes.
@@ -101,6 +103,9 @@ type Findings struct {
 	All []Finding
 	// Seen returns what a run found. That is nil for runs of an earlier version.
 	Seen func(run int) *Sighting
+	// Harmless has the errors that the nodes of valid runs have logged. Without any, no error is
+	// known to name a cause.
+	Harmless []string
 }
 
 // Explains reports whether the finding may be the cause of an anomaly in a run with these traits.
@@ -173,16 +178,6 @@ func (fs Findings) Cause(anomaly string, in *Sighting) int {
 	return best
 }
 
-// stuckOtherwise reports whether a system has not come back in a run, and repeats other errors
-// than in the first run of the finding. Silence differs from any error.
-func (fs Findings) stuckOtherwise(f Finding, anomaly string, in *Sighting) bool {
-	if anomaly != checker.NoRecovery || in == nil || len(f.Runs) == 0 {
-		return false
-	}
-	first := fs.Seen(f.Runs[0])
-	return first != nil && len(first.Repeats)+len(in.Repeats) > 0 && !Overlap(first.Repeats, in.Repeats)
-}
-
 // otherValues reports whether a finding with unknown needs is an outage with large values and a run
 // has one without them, or the other way round. The first is mostly a full window or frame, and the
 // second an election.
@@ -206,7 +201,7 @@ func (fs Findings) mayHide(f Finding, anomaly string, in *Sighting) bool {
 	}
 	harsher := func(milder string) bool { return !Subset(beyond(milder, has), tried) }
 	switch {
-	case !f.known() || f.sameError(anomaly, in.LastWords) || f.ofFeature(has):
+	case !f.known() || f.sameError(anomaly, in.LastWords) || fs.stuckAlike(f, anomaly, in) || f.ofFeature(has):
 		return false
 	case len(OfFaults(f.Needs)) == 0:
 		return len(OfFaults(has)) > 0 && len(OfFaults(tried)) == 0 || slices.ContainsFunc(has, harsher)
@@ -376,21 +371,6 @@ func (fs Findings) Odds(i int) int {
 		}
 	}
 	return odds
-}
-
-// StuckLike returns the first finding before finding i whose system has repeated the same error, or
-// -1. Both stay, because they may need different faults.
-func (fs Findings) StuckLike(i int) int {
-	return slices.IndexFunc(fs.All[:max(0, i)], func(other Finding) bool { return fs.repeatOneError(fs.All[i], other) })
-}
-
-// repeatOneError reports whether the first runs of two findings repeat the same error.
-func (fs Findings) repeatOneError(f, other Finding) bool {
-	if len(f.Runs) == 0 || len(other.Runs) == 0 {
-		return false
-	}
-	a, b := fs.Seen(f.Runs[0]), fs.Seen(other.Runs[0])
-	return a != nil && b != nil && Overlap(a.Repeats, b.Repeats)
 }
 
 // Consequences returns the anomalies that follow from those of a cause with these needs. Clients

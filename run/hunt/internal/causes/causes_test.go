@@ -133,10 +133,33 @@ func TestCause_Stuck(t *testing.T) {
 		{"corrupt", "", false},
 	} {
 		first := stuck(c.first)
-		fs := Findings{[]Finding{{Anomalies: first.Anomalies, Has: first.Has, Runs: []int{1}}},
-			func(int) *Sighting { return first }}
+		fs := Findings{All: []Finding{{Anomalies: first.Anomalies, Has: first.Has, Runs: []int{1}}},
+			Seen: func(int) *Sighting { return first }}
 		if got := fs.Cause("no-recovery", stuck(c.later)) == 0; got != c.same {
 			t.Errorf("the errors [%s] and [%s] have the same cause: %t, want %t", c.first, c.later, got, c.same)
+		}
+	}
+}
+
+// A system that a kill leaves stuck explains a run with a power loss only by an error of its own.
+func TestCause_StuckAfterHarsherFault(t *testing.T) {
+	stuck, kill, power := []string{"no-recovery"}, []string{"kill"}, []string{"kill", "power-loss"}
+	first := &Sighting{Anomalies: stuck, Has: kill, Repeats: []string{"bad marker", "no leader"}, Fixed: true}
+	usual := []string{"refused", "read: no leader"}
+	for name, c := range map[string]struct {
+		repeats, has, harmless []string
+		same                   bool
+	}{
+		"its error":              {[]string{"bad marker", "rpc: bad marker", "refused"}, power, usual, true},
+		"a harmless error":       {[]string{"no leader"}, power, usual, false},
+		"a further error":        {[]string{"bad marker", "bad checksum"}, power, usual, false},
+		"no valid run yet":       {[]string{"bad marker"}, power, nil, false},
+		"its error, but no kill": {[]string{"bad marker"}, []string{"partition"}, usual, false},
+	} {
+		fs := Findings{All: []Finding{{Anomalies: stuck, Shows: stuck, Needs: kill, Runs: []int{1}, Stage: 2}},
+			Seen: func(int) *Sighting { return first }, Harmless: c.harmless}
+		if got := fs.Cause(stuck[0], &Sighting{Anomalies: stuck, Has: c.has, Repeats: c.repeats}) == 0; got != c.same {
+			t.Errorf("%s: the finding explains the run: %t", name, got)
 		}
 	}
 }

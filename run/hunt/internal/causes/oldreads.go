@@ -13,18 +13,27 @@ import (
 
 // OldReads returns those anomalies of a run that are stale reads but for their names. In all their
 // proofs, the node that has missed a value was cut off or paused, and the one that has shown it was
-// not. It is the other way round if a node shows a write too early, and then loses it.
+// not. It is the other way round if a node shows a write too early, and then loses it. Or else one
+// of their nodes has a stale read in the same run.
 func OldReads(h *history.History, r *checker.Result) []string {
-	return missedReads(h, r, func(missed, witness *history.Operation) bool { return wasApart(h, missed, witness.Node) })
-}
-
-// LaggingReads returns those anomalies of a run that any node can cause if it lags behind. Two
-// lists may differ in more than their age, so they do not count.
-func LaggingReads(h *history.History, r *checker.Result) []string {
-	return missedReads(h, r, func(_, witness *history.Operation) bool {
-		return !bytes.HasPrefix(witness.Output, []byte("["))
+	stale := make(map[string]bool)
+	for _, a := range r.Anomalies {
+		if o := h.Operation(a.Focus); o != nil && a.Name == checker.StaleRead {
+			stale[o.Node] = true
+		}
+	}
+	return missedReads(h, r, func(missed, witness *history.Operation) bool {
+		return wasApart(h, missed, witness.Node) || (stale[missed.Node] || stale[witness.Node]) && !isList(witness)
 	})
 }
+
+// LaggingReads returns those anomalies of a run that any node can cause if it lags behind.
+func LaggingReads(h *history.History, r *checker.Result) []string {
+	return missedReads(h, r, func(_, witness *history.Operation) bool { return !isList(witness) })
+}
+
+// isList reports whether a read has returned a list. Two lists may differ in more than their age.
+func isList(read *history.Operation) bool { return bytes.HasPrefix(read.Output, []byte("[")) }
 
 // missedReads returns the anomalies in all of whose proofs a read misses what other reads have
 // shown, and something holds for each of those.

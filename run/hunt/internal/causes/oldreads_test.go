@@ -51,6 +51,23 @@ func TestOldReads(t *testing.T) {
 	}
 }
 
+// Whichever fault came last, a node with a stale read explains that two nodes disagree.
+func TestOldReads_AtStaleNode(t *testing.T) {
+	for _, c := range []struct {
+		stale, shown string
+		old          bool
+	}{{"n1", "2", true}, {"n2", "2", true}, {"n3", "2", false}, {"n1", "[2,1]", false}} {
+		h := &history.History{Operations: []history.Operation{
+			{Call: 0, F: history.Read, Node: "n2", Output: []byte(c.shown)}, {Call: 1, F: history.Read, Node: "n1"},
+			{Call: 2, F: history.Read, Node: c.stale}}}
+		r := &checker.Result{Anomalies: []checker.Anomaly{{Name: checker.StaleRead, Ops: []int64{2}, Focus: 2},
+			{Name: checker.Reordered, Ops: []int64{0, 1}, Focus: 1}}}
+		if got := OldReads(h, r); slices.Equal(got, []string{checker.Reordered}) != c.old {
+			t.Errorf("%+v: the old reads are %v", c, got)
+		}
+	}
+}
+
 // Only a stale read that needs no fault explains an old value at a healthy node.
 func TestLaggingReads(t *testing.T) {
 	for _, c := range []struct {
