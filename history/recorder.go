@@ -99,6 +99,9 @@ func (r *Recorder) Count() int64 {
 // Hang returns how long the disk has been busy with the current write, or 0 if there is none.
 func (r *Recorder) Hang() time.Duration { return r.spool.Hang() }
 
+// Flush waits until readers of the file see all events so far. Close returns an error of the disk.
+func (r *Recorder) Flush() { r.spool.flush() }
+
 // Close makes the history durable, however long the disk takes. It returns the first error of
 // Record, if there was one.
 func (r *Recorder) Close() error {

@@ -25,6 +25,7 @@ type Spool struct {
 	changed sync.Cond // signalled when any field below changes
 	queue   []byte
 	left    int       // bytes that are not yet written: the queue, and what run has taken from it
+	written int64     // bytes
 	writing time.Time // when the current write began; zero: none
 	err     error     // the first error of the file; nothing is written after it
 	closed  bool
@@ -69,7 +70,7 @@ func (s *Spool) write(b []byte) {
 	_, err := s.file.Write(b)
 	s.mu.Lock()
 	s.err, s.writing = err, time.Time{}
-	s.left -= len(b)
+	s.left, s.written = s.left-len(b), s.written+int64(len(b))
 	s.changed.Broadcast()
 }
 
@@ -86,6 +87,15 @@ func (s *Spool) Write(b []byte) (int, error) {
 	s.queue, s.left = append(s.queue, b...), s.left+len(b)
 	s.changed.Broadcast()
 	return len(b), nil
+}
+
+// flush waits until the file has all that is queued now, or has failed.
+func (s *Spool) flush() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for goal := s.written + int64(s.left); s.err == nil && s.written < goal; {
+		s.changed.Wait()
+	}
 }
 
 // Hang returns how long the current write has taken, or 0 if there is none.

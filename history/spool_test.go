@@ -51,6 +51,33 @@ func TestRecorder_DiskHangs(t *testing.T) {
 	})
 }
 
+// Flush waits for the events so far, but not for later ones, nor for a disk that has failed.
+func TestRecorder_Flush(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, broken := range []error{nil, errors.New("no disk")} {
+			disk := &hanging{over: make(chan struct{}), err: broken}
+			r := &Recorder{start: time.Now(), spool: NewSpool(disk)}
+			record := func() {
+				if _, err := r.Record(invoke(0, Write, "x", Int(1))); err != nil {
+					t.Error(err)
+				}
+			}
+			record()
+			synctest.Wait() // the disk has taken it
+			time.AfterFunc(time.Second, record)
+			time.AfterFunc(2*time.Second, func() { disk.over <- struct{}{} })
+			r.Flush()
+			if lines := bytes.Count(disk.Bytes(), []byte("\n")); r.Now() != 2*time.Second || broken == nil && lines != 1 {
+				t.Errorf("with the error %v, the disk has %d lines after %v", broken, lines, r.Now())
+			}
+			close(disk.over)
+			if err := r.spool.Close(); err != broken {
+				t.Errorf("error %v, want %v", err, broken)
+			}
+		}
+	})
+}
+
 // Callers wait only when the queue is full, and all of them get the error of the disk.
 func TestSpool_Full(t *testing.T) {
 	for name, broken := range map[string]error{"the hang ends": nil, "the disk is lost": errors.New("no disk")} {

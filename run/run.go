@@ -225,6 +225,7 @@ func (r *run) record(ctx context.Context) (err error) {
 		return err
 	}
 	if r.o.Hunt.Played != nil {
+		r.journal.recorder.Load().Flush()
 		r.o.Hunt.Played()
 	}
 	r.view.setPhase(Reading)

@@ -33,7 +33,8 @@ type Hunt struct {
 	// Answered is true if such a cluster has also given the right answers to these requests. Wrong
 	// answers at the start are then the system's, so the run goes on.
 	Answered bool
-	// Played is called when the clients and faults are over. The end of the run may take minutes.
+	// Played is called when the clients and faults are over, and the history's file has their events.
+	// The end of the run may take minutes.
 	Played func()
 	// Sparing leaves room for other runs. The checks during the run take less processor time, and
 	// find anomalies later. The run ends if a node takes much of the machine's memory.
