@@ -23,7 +23,7 @@ RUN apt-get update \
     && dpkg -x linux-image-*.deb "$SCHISM_KERNEL" && rm linux-image-*.deb; fi \
  && rm -rf /var/lib/apt/lists/*
 
-FROM golang:1.26-bookworm AS build
+FROM golang:1.27-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

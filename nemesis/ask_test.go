@@ -31,7 +31,7 @@ func (o *fakeAsker) reply(q Question) Reply {
 	at := time.Since(o.began)
 	o.mu.Lock()
 	o.heard = append(o.heard, strings.TrimSpace(fmt.Sprintf("%v %d %s %s at %s %s", at, q.Process, q.F, q.Key, q.Node,
-		q.Value)))
+		string(q.Value))))
 	o.mu.Unlock()
 	time.Sleep(o.takes)
 	if o.answer == nil {

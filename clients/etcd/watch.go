@@ -62,7 +62,7 @@ func (c *client) watch(ctx context.Context, op workload.Op) workload.Answer {
 			return workload.Answer{Kind: history.Fail, Error: history.Compacted, Found: history.Int(m.Result.CompactRevision)}
 		case m.Result.Canceled || m.Error != nil || !m.Result.Created && timer == nil:
 			c.login.token = "" // it may be the cause
-			err = errors.New(cmp.Or(m.Result.CancelReason, fmt.Sprintf("%s %.200s", response.Status, m.Error)))
+			err = errors.New(cmp.Or(m.Result.CancelReason, fmt.Sprintf("%s %.200s", response.Status, string(m.Error))))
 		case timer == nil:
 			timer = time.AfterFunc(firstEvents, stop)
 			defer timer.Stop()

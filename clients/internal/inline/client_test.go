@@ -88,7 +88,7 @@ var (
 )
 
 func summary(a workload.Answer) string {
-	return strings.Join(strings.Fields(fmt.Sprintf("%s %s %s %s", a.Kind, a.Node, a.Value, a.Error)), " ")
+	return strings.Join(strings.Fields(fmt.Sprintf("%s %s %s %s", a.Kind, a.Node, string(a.Value), a.Error)), " ")
 }
 
 func expect(t *testing.T, c workload.Client, op workload.Op, want string) {

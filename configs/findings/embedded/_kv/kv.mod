@@ -1,6 +1,6 @@
 module kv
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/akrylysov/pogreb v0.10.2

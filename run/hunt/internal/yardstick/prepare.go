@@ -91,7 +91,7 @@ func (p program) provide(ctx context.Context, name, dir string) (string, error) 
 
 // goMod replaces each module with its version, so that no other module can ask for a later one.
 func (p program) goMod() string {
-	text := "module yardstick\ngo 1.26.0\n"
+	text := "module yardstick\ngo 1.27.0\n"
 	for _, module := range p.Modules {
 		module = strings.Replace(module, "@", " ", 1)
 		old, instead, replaced := strings.Cut(module, "=")
