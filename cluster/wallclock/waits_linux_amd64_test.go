@@ -195,7 +195,7 @@ func TestWaits_ClockChanges(t *testing.T) {
 		"signals arrive, and the owner gets the exit status": func(t *testing.T, w *waiter) {
 			w.set(t, cluster.ClockShift{Offset: time.Hour})
 			waiting(t, w, time.Hour)
-			syscall.Kill(-w.pid, syscall.SIGTERM)
+			syscall.Kill(w.pid, syscall.SIGTERM) // not its group: it exits with 1 if its child dies first
 			w.until(t, "it has exited", func() bool { return !alive(w.pid) })
 			<-w.exited
 			if got := w.cmd.ProcessState.String(); got != "signal: terminated" {
