@@ -62,12 +62,12 @@ func (s Spec) Renewed(r Renewal) Program {
 	if r.Joining {
 		p.Restart = nil
 	}
-	p.Args, p.Env = seeing(r.Changes, p.Args), seeing(r.Changes, p.Env)
-	p.Files, p.Restart = seeing(r.Changes, p.Files), seeing(r.Changes, p.Restart)
+	p.Args, p.Env = r.Changes.seeing(p.Args), r.Changes.seeing(p.Env)
+	p.Files, p.Restart = r.Changes.seeing(p.Files), r.Changes.seeing(p.Restart)
 	return p
 }
 
-func seeing[T any](c *Changes, f func(View) T) func(View) T {
+func (c *Changes) seeing[T any](f func(View) T) func(View) T {
 	if f == nil {
 		return nil
 	}

@@ -186,8 +186,7 @@ func TestCondition_EndsFault(t *testing.T) {
 		}()
 		cut := link("n2", "n1")
 		for at, want := range []bool{false, true, true, false} {
-			time.Sleep(time.Duration(at)*time.Second + 500*time.Millisecond - time.Since(w.began))
-			synctest.Wait()
+			synctest.Sleep(time.Duration(at)*time.Second + 500*time.Millisecond - time.Since(w.began))
 			w.mu.Lock()
 			if w.cut[cut] != want {
 				t.Errorf("%v after the start %v is cut: %v", time.Since(w.began), cut, w.cut[cut])

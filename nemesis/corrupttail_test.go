@@ -180,8 +180,7 @@ func TestCorruptTail_KeepsNodeDown(t *testing.T) {
 		go func() {
 			done <- playDisks(t, s, "nemesis: [{at: 1s, for: 1s, kill: n1}, {at: 1500ms, for: 2s, corrupt-tail: n1}]")
 		}()
-		time.Sleep(3 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(3 * time.Second)
 		if s.runs("n1") {
 			t.Error("n1 runs while its log is being damaged")
 		}

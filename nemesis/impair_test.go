@@ -179,8 +179,7 @@ func TestImpair_Overlap(t *testing.T) {
 				link("n3", "n2"): {Loss: 0.2}}},
 			{9500 * time.Millisecond, map[cluster.Link]cluster.Impairment{}},
 		} {
-			time.Sleep(at.time - time.Since(began))
-			synctest.Wait()
+			synctest.Sleep(at.time - time.Since(began))
 			net.mu.Lock()
 			if len(net.state) != len(at.state) {
 				t.Errorf("%v after the start: %v, want %v", at.time, net.state, at.state)

@@ -25,9 +25,9 @@ const (
 )
 
 // ChangesMembers reports whether a step adds or removes members.
-func (s Schedule) ChangesMembers() bool { return has[*Change](s) }
+func (s Schedule) ChangesMembers() bool { return s.has[*Change]() }
 
-func has[F Fault](s Schedule) (found bool) {
+func (s Schedule) has[F Fault]() (found bool) {
 	s.Each(func(step *Step) {
 		_, is := step.Fault.(F)
 		found = found || is

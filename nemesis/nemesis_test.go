@@ -304,8 +304,7 @@ func TestPartition_Overlap(t *testing.T) {
 			{2000 * time.Millisecond, map[cluster.Link]bool{shared: true, first: false, second: true}},
 			{3000 * time.Millisecond, map[cluster.Link]bool{shared: false, first: false, second: false}},
 		} {
-			time.Sleep(at.time)
-			synctest.Wait()
+			synctest.Sleep(at.time)
 			w.mu.Lock()
 			for l, cut := range at.links {
 				if w.cut[l] != cut {
@@ -333,8 +332,7 @@ func TestKill_Overlap(t *testing.T) {
   - {at: 2s, for: 1s, kill: [n1, n3]}
   - {at: 3100ms, for: 100ms, kill: n1}`)
 		}()
-		time.Sleep(4 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(4 * time.Second)
 		w.mu.Lock()
 		if !w.down["n1"] || w.down["n3"] {
 			t.Errorf("after the second kill n1 must stay down and n3 be up: %v", w.down)

@@ -126,8 +126,7 @@ func TestPause_Overlap(t *testing.T) {
 			{6500 * time.Millisecond, []string{"n4"}},
 			{7500 * time.Millisecond, nil}, // killed
 		} {
-			time.Sleep(at.time - time.Since(w.began))
-			synctest.Wait()
+			synctest.Sleep(at.time - time.Since(w.began))
 			w.mu.Lock()
 			var frozen []string
 			for _, node := range five {

@@ -32,7 +32,7 @@ func (u *Upgrade) String() string            { return "upgrade: " + inOneLine(u)
 func (u *Upgrade) MarshalYAML() (any, error) { return flowFields(*u) }
 
 // Upgrades reports whether a step upgrades nodes.
-func (s Schedule) Upgrades() bool { return has[*Upgrade](s) }
+func (s Schedule) Upgrades() bool { return s.has[*Upgrade]() }
 
 // Check reports nodes that do not exist. The scenario knows the upgrades.
 func (u *Upgrade) Check(nodes []string, d *strictyaml.Document) { u.At.check(nodes, d) }

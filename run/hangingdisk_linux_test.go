@@ -89,7 +89,7 @@ func serveHangingDisk(content, path string) error {
 	}
 	hang := new(sync.RWMutex)
 	server, err := fusefs.Mount(path, &hangingDisk{root.(*fusefs.LoopbackNode), hang}, &fusefs.Options{
-		MountOptions: fuse.MountOptions{FsName: "schism-test", DisableXAttrs: true},
+		FsName: "schism-test", DisableXAttrs: true,
 	})
 	if err != nil {
 		return err

@@ -32,7 +32,7 @@ func (p Promise) Check(ctx context.Context, h *history.History) checker.Check {
 	p.Limits.Once = true
 	check := Check(checker.WithEarly(ctx, nil), p.Limits, h, "key", func(h *history.History) (all []Key) {
 		for _, k := range checker.Keys(h) {
-			all = append(all, &promised{Judgement: Judgement{Name: k.Name, Operations: len(k.Ops)}, key: k, of: &p})
+			all = append(all, &promised{Name: k.Name, Operations: len(k.Ops), key: k, of: &p})
 		}
 		return all
 	})

@@ -81,7 +81,7 @@ func serviceOf(
 // longestGap is the longest gap in w. A gap begins when a client waits. It ends with the next
 // success, or with the last wait.
 func (s *service) longestGap(w interval) (best gap) {
-	before := gap{interval: interval{from: w.from}, before: -1}
+	before := gap{from: w.from, before: -1}
 	for _, ok := range append(s.servedIn(w), success{w.to, -1}) {
 		g := before
 		g.to, g.after = ok.at, ok.call
@@ -90,7 +90,7 @@ func (s *service) longestGap(w interval) (best gap) {
 				best = g
 			}
 		}
-		before = gap{interval: interval{from: ok.at}, before: ok.call}
+		before = gap{from: ok.at, before: ok.call}
 	}
 	return best
 }

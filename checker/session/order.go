@@ -107,7 +107,7 @@ func (o *order) path(from, to int32) []edge {
 		edge
 		back int // index of the step before
 	}
-	steps := []step{{edge: edge{version: from}, back: -1}}
+	steps := []step{{version: from, back: -1}}
 	seen := map[int32]bool{from: true}
 	for i := 0; i < len(steps); i++ {
 		for _, e := range o.newer[steps[i].version] {

@@ -110,11 +110,11 @@ func (c *cgroupProcesses) started() (pids []int, err error) {
 // stateOf returns the state in /proc/PID/stat: "12 (a name) S 1 …". The name may contain anything,
 // even brackets, so the last bracket counts.
 func stateOf(stat []byte) byte {
-	end := bytes.LastIndexByte(stat, ')')
-	if end < 0 || end+2 >= len(stat) {
+	_, rest, _ := bytes.CutLast(stat, []byte(") "))
+	if len(rest) == 0 {
 		return 0
 	}
-	return stat[end+2]
+	return rest[0]
 }
 
 // stop repeats the signal until a listing shows that all processes are stopped, because a process

@@ -127,7 +127,7 @@ func (l *socketLister) update() error {
 			}
 			stat, _ := os.ReadFile("/proc/" + name + "/stat") // if it has ended, the scan fails
 			var state rune
-			rest := stat[bytes.LastIndexByte(stat, ')')+1:]
+			_, rest, _ := bytes.CutLast(stat, []byte(")"))
 			if _, err := fmt.Sscanf(string(rest), " %c %d %d", &state, &p.parent, &p.group); err != nil {
 				continue
 			}

@@ -21,7 +21,8 @@ func processState(pid int) (cluster.State, error) {
 	if err != nil {
 		return "", err
 	}
-	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:])
+	_, rest, _ := bytes.CutLast(stat, []byte(")"))
+	fields := bytes.Fields(rest)
 	if len(fields) == 0 {
 		return "", fmt.Errorf("unexpected format of /proc/%d/stat: %q", pid, stat)
 	}

@@ -88,7 +88,7 @@ func readStat(path string) (s stat, err error) {
 	if err != nil {
 		return s, err
 	}
-	rest := text[bytes.LastIndexByte(text, ')')+1:]
+	_, rest, _ := bytes.CutLast(text, []byte(")"))
 	var other, flags int64
 	_, err = fmt.Sscanf(string(rest), " %c %d %d %d %d %d %d", &s.state, &s.parent, &s.group, &other, &other, &other,
 		&flags)

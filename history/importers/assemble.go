@@ -101,8 +101,7 @@ func (a *assembler) assemble(events []event) (*Import, error) {
 			imported.Nemesis++
 		}
 		if err := a.add(e.unfold(a.text), int64(i)); err != nil {
-			var at *positioned
-			if !errors.As(err, &at) {
+			if _, ok := errors.AsType[*positioned](err); !ok {
 				err = &positioned{at: e.at, err: err}
 			}
 			return nil, err

@@ -148,7 +148,7 @@ func readEtcd(in io.Reader, m Model) (*Import, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &etcdReader{porcupineReader: porcupineReader{nanoseconds: true}, keys: make(map[string]bool),
+	r := &etcdReader{nanoseconds: true, keys: make(map[string]bool),
 		leased: make(map[int64]map[string]bool), left: make(map[string]int), puts: make(map[etcdChange]etcdValue)}
 	all, err := r.decode(text)
 	if err != nil {

@@ -99,7 +99,7 @@ func (all *moments) add(k *census.Kind, after bool) {
 		if !all.makeRoom(k.Call != "") {
 			return
 		}
-		i, *all = len(*all), append(*all, &moment{Kind: census.Kind{Line: k.Line, Call: k.Call}, After: after})
+		i, *all = len(*all), append(*all, &moment{Line: k.Line, Call: k.Call, After: after})
 	}
 	(*all)[i].Runs++
 	(*all)[i].Add(k.Count, draw.Provokers(k.Causes)...)

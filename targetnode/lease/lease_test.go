@@ -8,7 +8,7 @@ import (
 
 // Each case shows why a rule for an entry's effect is necessary.
 func TestApply(t *testing.T) {
-	held := State{Index: 10, Entry: Entry{Holder: 1, Epoch: 3, Duration: 5, Replaces: 8, Ticket: 70}}
+	held := State{Index: 10, Holder: 1, Epoch: 3, Duration: 5, Replaces: 8, Ticket: 70}
 	for _, c := range []struct {
 		why    string
 		before State
@@ -50,7 +50,7 @@ func TestApply(t *testing.T) {
 }
 
 func TestLease_FencesWrites(t *testing.T) {
-	s := State{Index: 10, Entry: Entry{Holder: 1, Epoch: 3, Duration: 5}}
+	s := State{Index: 10, Holder: 1, Epoch: 3, Duration: 5}
 	for epoch := range uint64(6) {
 		if got := s.Admits(epoch); got != (epoch == 3) {
 			t.Errorf("a write of epoch %d in epoch 3: admitted %v", epoch, got)
@@ -220,7 +220,7 @@ func TestRenewal_Late(t *testing.T) {
 // After a restart, the holder no longer knows when it requested the lease. So it must not serve
 // because of an entry that it finds in its log, however new the entry looks.
 func TestHolder_Restart(t *testing.T) {
-	old := State{Index: 7, Entry: Entry{Holder: 1, Epoch: 4, Duration: lasts, Ticket: 1000000}}
+	old := State{Index: 7, Holder: 1, Epoch: 4, Duration: lasts, Ticket: 1000000}
 	for name, k := range map[string]*Keeper{"known from a snapshot": keeper(1, old, 0),
 		"applied again": keeper(1, State{}, 0)} {
 		t.Run(name, func(t *testing.T) {
@@ -272,7 +272,7 @@ func TestTakeover_WaitsHoldersLease(t *testing.T) {
 
 // A node does not know the age of a lease that it finds at start or receives in a snapshot.
 func TestTakeover_WaitsAfterRestart(t *testing.T) {
-	s := State{Index: 7, Entry: Entry{Holder: 1, Epoch: 4, Duration: lasts}}
+	s := State{Index: 7, Holder: 1, Epoch: 4, Duration: lasts}
 	k := keeper(2, s, 500)
 	silent(t, k, 500+1099)
 	ask(t, k, 500+1100)
@@ -300,7 +300,7 @@ func TestFirstLease_NotRaftLeader(t *testing.T) {
 		t.Error("the Raft leader never asks")
 	}
 	// After the first holder, every node may take the lease.
-	k = keeper(1, State{Index: 7, Entry: Entry{Holder: 2, Epoch: 1, Duration: lasts}}, 0)
+	k = keeper(1, State{Index: 7, Holder: 2, Epoch: 1, Duration: lasts}, 0)
 	if _, ok := k.Tick(1100, true); !ok {
 		t.Error("the Raft leader does not take over")
 	}

@@ -70,7 +70,7 @@ func (n *Node) contactOf(round uint64) Time {
 // quorumContact returns the latest time after which a quorum is known to have regarded this node as
 // the leader.
 func (n *Node) quorumContact() Time {
-	return quorumValue(n, func(p *progress) Time {
+	return n.quorumValue(func(p *progress) Time {
 		if p.id == n.cfg.ID {
 			return n.now
 		}

@@ -13,7 +13,7 @@ func quorum(n int) int {
 // quorumValue returns the greatest value that at least a quorum of the voters has reached. The same
 // function serves match indexes (commit), acknowledged rounds (ReadIndex) and contact times
 // (CheckQuorum and lease).
-func quorumValue[T cmp.Ordered](n *Node, reached func(*progress) T) T {
+func (n *Node) quorumValue[T cmp.Ordered](reached func(*progress) T) T {
 	var room [9]T // larger clusters need an allocation
 	values, voters := room[:0], 0
 	for i := range n.peers {

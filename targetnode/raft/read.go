@@ -66,7 +66,7 @@ func (n *Node) confirmReads() {
 	if len(n.reads.confirming) == 0 {
 		return
 	}
-	if quorumValue(n, func(p *progress) uint64 { return p.ackRound }) >= n.reads.round {
+	if n.quorumValue(func(p *progress) uint64 { return p.ackRound }) >= n.reads.round {
 		n.out.Reads = append(n.out.Reads, n.reads.confirming...)
 		n.reads.confirming = nil
 	}

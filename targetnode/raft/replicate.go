@@ -134,7 +134,7 @@ func (n *Node) resend(p *progress) {
 // leader that never had it (Raft paper, figure 8). Once an entry of the current term follows it on
 // a quorum, no such leader can be elected any more.
 func (n *Node) advanceCommit() {
-	stored := quorumValue(n, func(p *progress) Index { return p.match })
+	stored := n.quorumValue(func(p *progress) Index { return p.match })
 	if stored > n.commit && (n.log.term(stored) == n.term || n.cfg.Defects.CommitOldTerm) {
 		n.commit = stored
 		n.stepDownIfRemoved()

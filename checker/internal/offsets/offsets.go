@@ -164,7 +164,7 @@ func (s *stream) acknowledged(changes []*history.Operation) error {
 		if err != nil {
 			return fmt.Errorf("event %d: %w", o.Call, err)
 		}
-		now := record{Record: history.Record{Offset: offset, Value: o.Input}, acked: o}
+		now := record{Offset: offset, Value: o.Input, acked: o}
 		known := s.note(now.Record, o)
 		if other := known.acked; other != nil { // of two deletes, for example
 			s.found.Add(checker.OffsetConflict, "each change has its own "+s.number+".", func() string {

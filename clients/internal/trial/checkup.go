@@ -130,7 +130,7 @@ type sitting struct {
 }
 
 func (c *Checkup) sit(n cluster.Node) *sitting {
-	s := &sitting{Checkup: c, Result: Result{Node: n}, client: c.Dial(n)}
+	s := &sitting{Checkup: c, Node: n, client: c.Dial(n)}
 	if t, ok := s.client.(Transcriber); ok {
 		t.Transcribe(&s.out)
 	}

@@ -69,7 +69,7 @@ func (s *space) occupy(f func() error) error {
 func newBridge() (*space, error) {
 	return newSpace(func(*space) error {
 		return errors.Join(withoutIPv6(),
-			netlink.LinkAdd(&netlink.Bridge{LinkAttrs: netlink.LinkAttrs{Name: "bridge", Flags: net.FlagUp, TxQLen: -1}}))
+			netlink.LinkAdd(&netlink.Bridge{Name: "bridge", Flags: net.FlagUp, TxQLen: -1}))
 	})
 }
 

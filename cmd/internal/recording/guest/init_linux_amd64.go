@@ -63,7 +63,7 @@ func prepare() (mailbox []byte, err error) {
 		}
 	}
 	_ = os.Chmod("/dev/fuse", 0o666) // only a run with disk faults has it
-	err = errors.Join(netlink.LinkSetUp(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: 1}}),
+	err = errors.Join(netlink.LinkSetUp(&netlink.Device{Index: 1}),
 		unix.Sethostname([]byte("localhost")), unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: 1 << 16, Max: 1 << 16}),
 		os.Symlink("/proc/self/fd", "/dev/fd"), os.Symlink("fd/0", "/dev/stdin"), os.Symlink("fd/1", "/dev/stdout"),
 		os.Symlink("fd/2", "/dev/stderr"), os.MkdirAll("/tmp", 0o777), os.Chmod("/tmp", 0o777|fs.ModeSticky))

@@ -51,7 +51,7 @@ func (w *writer) moments(calls bool) []Moment {
 func (w *writer) dueMoments() (due []Moment) {
 	calls, lines := w.moments(true), w.moments(false)
 	if len(calls) == 0 && w.number < 3*GroupSize { // only a run on disks that can fail shows calls
-		calls = []Moment{{Kind: census.Kind{Call: "fsync *"}}}
+		calls = []Moment{{Call: "fsync *"}}
 	}
 	if len(w.diskKinds()) == 0 {
 		calls = nil

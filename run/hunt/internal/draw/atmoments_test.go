@@ -13,7 +13,7 @@ import (
 // A call that was under way when the only node died seems to come during that kill.
 func TestAtMoments_OneNode(t *testing.T) {
 	s := surveyOf(t, Base{Text: []byte(store), Set: []string{"cluster.nodes=1"}})
-	l := Lessons{Moments: []Moment{{Kind: census.Kind{Call: "write db", Causes: []census.Cause{{Fault: "kill: one"}}}}}}
+	l := Lessons{Moments: []Moment{{Call: "write db", Causes: []census.Cause{{Fault: "kill: one"}}}}}
 	for n := 1; n <= 8; n++ {
 		byRecipe(t, s, "at-moments", l, n).Nemesis.Each(func(outer *nemesis.Step) {
 			for _, inner := range outer.Meanwhile {

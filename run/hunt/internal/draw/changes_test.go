@@ -45,7 +45,7 @@ func TestDraw_Changes(t *testing.T) {
 
 // Changes of the members must not take all the runs that strike at moments.
 func TestChanges_LeaveMoments(t *testing.T) {
-	due := []Moment{{Kind: census.Kind{Line: "elected", Causes: []census.Cause{{}}}}}
+	due := []Moment{{Line: "elected", Causes: []census.Cause{{}}}}
 	got := recipesIn(firstRuns(t, surveyed(t, store, "cluster.spares=2"), Lessons{Moments: due}, 2*GroupSize))
 	if !strings.Contains(got, "at-moments") || !strings.Contains(got, "changes") {
 		t.Errorf("the first groups have the recipes %s", got)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"schism/nemesis"
-	"schism/run/internal/census"
 )
 
 func TestAimDiskErrors(t *testing.T) {
@@ -20,8 +19,8 @@ func TestAimDiskErrors(t *testing.T) {
 		{400, 6, "fsync"}, {4000, 80, "fsync"}, {6, 400, "write"}, {400, 400, "fsync write"}, {6, 6, "fsync write"},
 	} {
 		l := Lessons{Moments: []Moment{
-			{Kind: census.Kind{Call: "fsync log", Count: c.fsyncs}, Runs: 2},
-			{Kind: census.Kind{Call: "write log", Count: c.writes}, Runs: 2},
+			{Call: "fsync log", Count: c.fsyncs, Runs: 2},
+			{Call: "write log", Count: c.writes, Runs: 2},
 		}}
 		for _, call := range []string{"fsync", "write"} {
 			if got := writes(t, s, "refused-write", l, "call: "+call); got != strings.Contains(c.want, call) {
@@ -81,7 +80,7 @@ func TestWithRestarts(t *testing.T) {
 func TestSkippedEntries(t *testing.T) {
 	l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: 400 * time.Millisecond}}
 	for call, count := range map[string]int{"write log": 9000, "write state": 800, "write snap": 90, "unlink a": 900} {
-		l.Moments = append(l.Moments, Moment{Kind: census.Kind{Call: call, Count: count}, Runs: 2, After: true})
+		l.Moments = append(l.Moments, Moment{Call: call, Count: count, Runs: 2, After: true})
 	}
 	var got []string
 	steps := byRecipe(t, surveyed(t, store, everything...), "skipped-entries", l, 1).Nemesis[0].Steps

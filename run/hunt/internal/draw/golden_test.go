@@ -25,10 +25,10 @@ cluster: {binary: /bin/sleep, nodes: 3, ports: [client], command: "sleep 60 {{.D
 client: {driver: etcd}
 `
 	seen := []Moment{
-		{Kind: census.Kind{Call: "rename *.snap", Count: 2, Causes: []census.Cause{
-			{Fault: "kill: one", Lasted: 3 * time.Second, Recovery: true}}}, After: true},
-		{Kind: census.Kind{Line: "elected in term *", Count: 5, Causes: []census.Cause{{Fault: "kill: one"}}}},
-		{Kind: census.Kind{Call: "fsync wal/*", Count: 900, Causes: []census.Cause{{}}}},
+		{Call: "rename *.snap", Count: 2, Causes: []census.Cause{
+			{Fault: "kill: one", Lasted: 3 * time.Second, Recovery: true}}, After: true},
+		{Line: "elected in term *", Count: 5, Causes: []census.Cause{{Fault: "kill: one"}}},
+		{Call: "fsync wal/*", Count: 900, Causes: []census.Cause{{}}},
 	}
 	for name, system := range map[string]struct {
 		text   string

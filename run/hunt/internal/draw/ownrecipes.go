@@ -146,8 +146,7 @@ func (s *Space) checkSet(f *recipeFile, d *strictyaml.Document) {
 
 // firstMistake returns the first message of an error, without its place in a generated text.
 func firstMistake(err error) string {
-	var mistakes strictyaml.Errors
-	if errors.As(err, &mistakes) {
+	if mistakes, ok := errors.AsType[strictyaml.Errors](err); ok {
 		return mistakes[0].Message
 	}
 	first, _, _ := strings.Cut(err.Error(), "\n")

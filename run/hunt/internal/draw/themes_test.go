@@ -11,7 +11,6 @@ import (
 	"schism/history"
 	"schism/internal/testenv"
 	"schism/nemesis"
-	"schism/run/internal/census"
 )
 
 // A correct store passes each theme, even if it does not say who leads and only the leader serves.
@@ -201,7 +200,7 @@ client: {driver: redis}
 func TestHalfway_Snapshot(t *testing.T) {
 	s := surveyed(t, "name: etcd\ncluster: {system: etcd, nodes: 3}")
 	calls := someCalls()
-	calls = append(calls, Moment{Kind: census.Kind{Call: "rename snap/*.tmp", Causes: calls[0].Causes}, After: true})
+	calls = append(calls, Moment{Call: "rename snap/*.tmp", Causes: calls[0].Causes, After: true})
 	var compacted []string
 	crashes := 0
 	byRecipe(t, s, "halfway", Lessons{Moments: calls}, 1).Nemesis.Each(func(step *nemesis.Step) {

@@ -28,7 +28,7 @@ workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, ti
 	l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: 400 * time.Millisecond},
 		Pace: Pace{Latency: time.Millisecond, Capacity: 40},
 		Moments: append(someCalls(),
-			Moment{Kind: census.Kind{Line: "started", Causes: []census.Cause{{Fault: "kill: one"}}}})}
+			Moment{Line: "started", Causes: []census.Cause{{Fault: "kill: one"}}})}
 	var spaces []*Space
 	for _, set := range [][]string{
 		{"cluster.nodes=3"}, {"cluster.nodes=5"}, {"cluster.nodes=3", "cluster.spares=1", "workload.retry=same-identity"},
@@ -62,12 +62,12 @@ workload: {name: register, mix: {read: 1, write: 2}, clients: 14, rate: 10/s, ti
 func someCalls() (all []Moment) {
 	for _, c := range []census.Cause{{Fault: "maintain: {}"}, {Fault: "kill: one", Lasted: time.Second, Recovery: true},
 		{Fault: "partition: [leader, rest]"}, {Fault: "kill: all", Lasted: time.Second, Recovery: true, Maintained: true}} {
-		all = append(all, Moment{Kind: census.Kind{Call: "rename new", Causes: []census.Cause{c}}, After: true})
+		all = append(all, Moment{Call: "rename new", Causes: []census.Cause{c}, After: true})
 	}
 	for _, call := range []string{"truncate state", "write state"} {
-		all = append(all, Moment{Kind: census.Kind{Call: call, Causes: all[1].Causes}, After: true})
+		all = append(all, Moment{Call: call, Causes: all[1].Causes, After: true})
 	}
-	return append(all, Moment{Kind: census.Kind{Call: "write log", Count: leastCalls, Causes: []census.Cause{{}}},
+	return append(all, Moment{Call: "write log", Count: leastCalls, Causes: []census.Cause{{}},
 		After: true})
 }
 

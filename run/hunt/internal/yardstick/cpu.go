@@ -24,7 +24,8 @@ func (own ownTime) sample(proc, binary string) {
 			continue
 		}
 		stat, _ := os.ReadFile(filepath.Join(proc, entry.Name(), "stat"))
-		fields := strings.Fields(string(stat[strings.LastIndex(string(stat), ")")+1:]))
+		_, rest, _ := strings.CutLast(string(stat), ")")
+		fields := strings.Fields(rest)
 		if len(fields) < 13 {
 			continue // it has just ended
 		}
