@@ -43,6 +43,7 @@ type Recorder struct {
 
 	mu   sync.Mutex
 	buf  bytes.Buffer
+	enc  *json.Encoder // writes to buf
 	next int64
 	err  error // remains set: a history with a gap is useless
 }
@@ -78,7 +79,7 @@ func (r *Recorder) Record(e Event) (Event, error) {
 	e.Index = r.next
 	e.Time = int64(r.Now())
 	landmark.Pass(e.At())
-	if err := r.writeLine(r.spool, e); err != nil {
+	if err := r.writeLine(r.spool, &e); err != nil {
 		r.err = err
 		return e, err
 	}
@@ -121,10 +122,12 @@ func (r *Recorder) Close() error {
 var errClosed = errors.New("the history is closed")
 
 func (r *Recorder) writeLine(to io.Writer, v any) error {
+	if r.enc == nil {
+		r.enc = json.NewEncoder(&r.buf)
+		r.enc.SetEscapeHTML(false)
+	}
 	r.buf.Reset()
-	enc := json.NewEncoder(&r.buf)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
+	if err := r.enc.Encode(v); err != nil {
 		return fmt.Errorf("history: encode %+v: %w", v, err)
 	}
 	if _, err := to.Write(r.buf.Bytes()); err != nil {
