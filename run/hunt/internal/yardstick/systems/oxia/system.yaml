@@ -1,5 +1,5 @@
 programs:
-  oxia: {path: "cmd of github.com/oxia-db/oxia, commit 13900efe"}
+  oxia: {path: "cmd of github.com/oxia-db/oxia, commit 13900efe, built with -tags untested_go_version"}
   client: {package: ./_client, modules: [google.golang.org/protobuf@v1.36.12]}
 bugs:
   marker:
