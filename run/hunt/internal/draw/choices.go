@@ -2,7 +2,10 @@ package draw
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
+
+	"schism/internal/lazy"
 )
 
 // decks has the alternatives that are left for each choice of one text, by its offset. None comes
@@ -23,6 +26,17 @@ func (d decks) decide(text string, random *rand.Rand) string {
 			text = text[:open] + chosen + text[open+len("$()")+len(inside):]
 		}
 	}
+}
+
+// unsure matches comments, and the rest of each line from its first choice on.
+var unsure = lazy.Regexp(`#.*|\$\(.*`)
+
+// outsideChoices returns those of some fields that a text has with any choices.
+func outsideChoices(text string, fields []string) []string {
+	words := strings.FieldsFunc(unsure().ReplaceAllString(text, ""), func(r rune) bool {
+		return strings.ContainsRune(" \n{[,", r)
+	})
+	return filter(fields, func(field string) bool { return slices.Contains(words, field+":") })
 }
 
 func (d decks) deal(place int, alternatives []string, random *rand.Rand) string {

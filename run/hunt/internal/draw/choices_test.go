@@ -28,3 +28,18 @@ func TestRoundsTryEachAlternative(t *testing.T) {
 		t.Errorf("the runs have only the orders %v", orders)
 	}
 }
+
+// A recipe is skipped unread only for a fault that none of its choices avoids.
+func TestOutsideChoices(t *testing.T) {
+	const text = `# After a cut: the leader fails.
+steps:
+  - {kill: one, for: $(1s|2s)}
+  - $(pause: one|cut: [n1, n2])
+  - $(torn-|)power-loss: one
+  - {for: 1s,delay: {by: 1s}}
+`
+	got := outsideChoices(text, []string{"kill", "pause", "cut", "power-loss", "loss", "delay"})
+	if !slices.Equal(got, []string{"kill", "delay"}) {
+		t.Errorf("it always needs %v", got)
+	}
+}

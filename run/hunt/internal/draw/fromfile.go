@@ -11,10 +11,15 @@ import (
 
 // fromFile writes the steps of a recipe's file. The system recovers after each round of a theme.
 func (e *episode) fromFile(r *Recipe) (all steps) {
+	if r.Scope != Episode {
+		e.allowAll()
+	}
+	if !e.has(r.faults) { // it is tried in each choice, and reading it takes long
+		return nil
+	}
 	if r.Scope == Episode {
 		return e.round(r, decks{})
 	}
-	e.allowAll()
 	f, left := e.read(r, decks{}), decks{}
 	e.set(f.Set)
 	for range f.Times {
@@ -44,10 +49,8 @@ func (e *episode) read(r *Recipe, left decks) *recipeFile {
 // round returns the steps of a file, or none if its choices need a fault that the run lacks.
 func (e *episode) round(r *Recipe, left decks) steps {
 	list := e.read(r, left).Steps
-	for _, p := range schedule(list).Faults(0) {
-		if kind := p.What.Fault.Kind(); !e.can(kind) {
-			return e.lacks("it needs the fault %s", kind)
-		}
+	if !e.has(faultsOf(list)) {
+		return nil
 	}
 	if !e.writesEverywhere() {
 		list = withoutWaitsForWrites(list)
@@ -57,6 +60,24 @@ func (e *episode) round(r *Recipe, left decks) steps {
 		return e.awaitingLeader(list)
 	}
 	return list
+}
+
+// has reports whether the run can have some kinds of faults, and notes the first that it lacks.
+func (e *episode) has(kinds []string) bool {
+	for _, kind := range kinds {
+		if !e.can(kind) {
+			e.lacks("it needs the fault %s", kind)
+			return false
+		}
+	}
+	return true
+}
+
+func faultsOf(list steps) (kinds []string) {
+	for _, p := range schedule(list).Faults(0) {
+		kinds = append(kinds, p.What.Fault.Kind())
+	}
+	return kinds
 }
 
 func withoutWaitsForWrites(list steps) steps {

@@ -147,7 +147,7 @@ func addFiles(all []*Recipe, files map[string]string, draws int) ([]*Recipe, err
 		r := &Recipe{Scope: Episode, About: leadingComment(files[path]), Path: path, Text: files[path]}
 		r.write = func(e *episode) steps { return e.fromFile(r) }
 		errs = append(errs, samples(path, r.Text, draws, func(f *recipeFile, d *strictyaml.Document) {
-			r.Name, r.Weight, r.Needs = f.Name, f.Weight, f.Needs
+			r.Name, r.Weight, r.Needs, r.faults = f.Name, f.Weight, f.Needs, outsideChoices(r.Text, faultsOf(f.Steps))
 			if d.Has(&f.Set) {
 				r.Scope = Theme
 			}

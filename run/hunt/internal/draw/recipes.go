@@ -24,6 +24,8 @@ type Recipe struct {
 	// Path and Text are those of its file. They are empty if it is written in Go.
 	Path, Text string
 
+	// faults has the kinds that its file needs with any choices.
+	faults []string
 	// write returns the steps. It returns none if the system or the run lacks something.
 	write func(*episode) steps
 	// factor adapts the weight to the system; nil: it is 1.
