@@ -18,6 +18,7 @@ import (
 	"schism/checker/txn"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/testenv"
 	"schism/run/internal/memory"
 	"schism/scenario"
 	"schism/workload"
@@ -211,9 +212,7 @@ func (f grossFailure) run(t *testing.T, s *scenario.Scenario, lag time.Duration)
 }
 
 func TestGrossFailures(t *testing.T) {
-	if raceDetector {
-		t.Skip("the race detector makes its hundreds of runs take minutes")
-	}
+	testenv.Unraced(t, "makes its hundreds of runs take minutes")
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	defer func() { writePage = report.Write }()
 	writePage = func(w io.Writer, in report.Input) error {

@@ -143,9 +143,7 @@ func TestMemoryCap(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it judges long histories in processes of their own")
 	}
-	if raceDetector {
-		t.Skip("the race detector's shadow memory counts as resident")
-	}
+	testenv.Unraced(t, "has memory of its own, which counts as resident")
 	_, err := os.Stat("/proc/self/status") // it has the resident size
 	testenv.Need(t, "linux", err)
 	cmd := exec.Command(os.Args[0], "-test.run=^TestMemoryCap$")

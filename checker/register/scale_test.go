@@ -11,6 +11,7 @@ import (
 	"schism/checker"
 	"schism/checker/checkertest"
 	"schism/history"
+	"schism/internal/testenv"
 )
 
 // clients simulates n operations of that many clients on a linearizable in-memory register for each
@@ -139,7 +140,7 @@ func lie(t testing.TB, h *history.History) int64 {
 // it. A search over all orders would not end. BenchmarkTargets measures a million operations.
 func TestRegister_ManyClients(t *testing.T) {
 	n := 100_000
-	if testing.Short() || raceDetector {
+	if testing.Short() || testenv.Race() {
 		n = 20_000
 	}
 	h := clients(n, 256, 5, 0.0001)

@@ -12,6 +12,7 @@ import (
 	"schism/checker"
 	"schism/checker/checkertest"
 	"schism/history"
+	"schism/internal/testenv"
 )
 
 // txnModel is a model of transactions, with its checker and its reference checker.
@@ -47,7 +48,7 @@ func txnModels() []txnModel {
 // rounds returns how many random cases a test tries. One goroutine judges each of them, so the race
 // detector would only make them ten times slower.
 func rounds(usual int) int {
-	if raceDetector {
+	if testenv.Race() {
 		usual /= 8
 	}
 	return checkertest.Rounds(usual)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"schism/internal/testenv"
 	"schism/targetnode/defect"
 	"schism/targetnode/raft"
 	"schism/targetnode/raft/sim"
@@ -120,6 +121,7 @@ const defectSeeds = 40000
 // violates one of the invariants that the defect may violate. The same schedule is clean without
 // the defect.
 func TestSchedules_FindDefects(t *testing.T) {
+	testenv.Unraced(t, "would only slow down this one goroutine")
 	if *simSeed != 0 {
 		t.Skip("-sim.seed is for TestSchedules")
 	}
