@@ -170,25 +170,12 @@ func collect(in io.Reader, size int64) (*History, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &collector{h: &History{Header: r.Header}, pair: NewPairer(), faults: make(map[int]int)}
+	c := newCollector(r.Header)
 	c.pair.expect(r.events(size))
-	for e, err := range r.ahead() {
-		if errors.Is(err, ErrTorn) {
-			c.h.Torn = err.Error()
-			break
-		}
-		if err != nil {
-			return nil, err
-		}
-		if err := c.add(e); err != nil {
-			return nil, fmt.Errorf("history: line %d: %w", c.h.Events+2, err) // the first line is the header
-		}
+	if err := c.read(r); err != nil {
+		return nil, err
 	}
-	c.finish()
-	if err := distinctRegisters(c.h.Operations); err != nil {
-		return nil, Short(fmt.Errorf("history: %w", err))
-	}
-	return c.h, nil
+	return c.history(c.pair.Operations())
 }
 
 type collector struct {
@@ -196,6 +183,28 @@ type collector struct {
 	pair   *Pairer
 	faults map[int]int // fault ID → index in h.Faults
 	causes Causes
+}
+
+func newCollector(header Header) *collector {
+	return &collector{h: &History{Header: header}, pair: NewPairer(), faults: make(map[int]int)}
+}
+
+// read adds the events that r has left.
+func (c *collector) read(r *Reader) error {
+	c.h.Torn = ""
+	for e, err := range r.ahead() {
+		if errors.Is(err, ErrTorn) {
+			c.h.Torn = err.Error()
+			break
+		}
+		if err != nil {
+			return err
+		}
+		if err := c.add(e); err != nil {
+			return fmt.Errorf("history: line %d: %w", c.h.Events+2, err) // the first line is the header
+		}
+	}
+	return nil
 }
 
 func (c *collector) add(e *Event) error {
@@ -309,24 +318,26 @@ func (l *FaultLife) step(e Event, f Fault) {
 	}
 }
 
-// finish separates the final reads from the clients' operations. They are few, and come last in a
-// run.
-func (c *collector) finish() {
-	c.h.Incidents = c.causes.Strings()
-	if halted := c.h.Halted; halted != nil { // faults that were still to come are not part of the run
-		c.h.Faults = slices.DeleteFunc(c.h.Faults, func(f FaultLife) bool { return f.Missed() && f.Start >= halted.At() })
-	}
+// history returns the history so far, which takes over the operations. It separates the final
+// reads from them, which are few and come last in a run.
+func (c *collector) history(all []Operation) (*History, error) {
+	h := *c.h
+	h.Incidents = c.causes.Strings()
+	h.Faults = slices.DeleteFunc(slices.Clone(h.Faults), func(f FaultLife) bool {
+		return h.Halted != nil && f.Missed() && f.Start >= h.Halted.At() // it was still to come
+	})
 	isFinal := func(op Operation) bool { return op.F == FinalRead }
-	all := c.pair.Operations()
-	first := slices.IndexFunc(all, isFinal)
-	if first < 0 {
-		c.h.Operations = all
-		return
-	}
-	for _, op := range all[first:] {
-		if isFinal(op) {
-			c.h.FinalReads = append(c.h.FinalReads, op)
+	h.Operations = all
+	if first := slices.IndexFunc(all, isFinal); first >= 0 {
+		for _, op := range all[first:] {
+			if isFinal(op) {
+				h.FinalReads = append(h.FinalReads, op)
+			}
 		}
+		h.Operations = slices.DeleteFunc(all, isFinal)
 	}
-	c.h.Operations = slices.DeleteFunc(all, isFinal)
+	if err := distinctRegisters(h.Operations); err != nil {
+		return nil, Short(fmt.Errorf("history: %w", err))
+	}
+	return &h, nil
 }

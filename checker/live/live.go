@@ -63,7 +63,7 @@ func sparingBounds() bounds {
 }
 
 // restAfter returns the pause after a judgement. It grows with the age of the run, because each
-// judgement reads the whole history again.
+// judgement checks the whole history again.
 //
 // An event right behind the beginning waits for this pause and for the next judgement. If a shorter
 // pause, but at least as long as the judgement took, keeps the delay within the limit, restAfter
@@ -87,9 +87,10 @@ func (l *Judge) Spare() { l.limits = sparingBounds() }
 
 // Follow judges the history at path until ctx ends.
 func (l *Judge) Follow(ctx context.Context, path string) error {
+	tail := &history.Tail{Path: path}
 	for start := time.Now(); ; {
 		began := time.Now()
-		if err := l.look(ctx, path); err != nil {
+		if err := l.look(ctx, tail); err != nil {
 			return err
 		}
 		select {
@@ -101,8 +102,8 @@ func (l *Judge) Follow(ctx context.Context, path string) error {
 }
 
 // look judges what the file has now. Its last line may be incomplete.
-func (l *Judge) look(ctx context.Context, path string) error {
-	h, err := history.Load(path)
+func (l *Judge) look(ctx context.Context, tail *history.Tail) error {
+	h, err := tail.Load()
 	if err != nil || h.Events == l.judged {
 		return err
 	}

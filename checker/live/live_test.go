@@ -157,7 +157,7 @@ func follow(t *testing.T, s *scenario.Scenario, path string, events []history.Ev
 	if err := disk.Encode(history.Header{Schism: history.Format}); err != nil {
 		t.Fatal(err)
 	}
-	n := 0
+	n, tail := 0, &history.Tail{Path: path}
 	l := New(s.LiveChecks(), func(a checker.Anomaly) {
 		if keys = append(keys, a.Key); first == 0 {
 			first = n
@@ -171,7 +171,7 @@ func follow(t *testing.T, s *scenario.Scenario, path string, events []history.Ev
 		if n++; n%3 > 0 && n < len(events) {
 			continue
 		}
-		if err := l.look(t.Context(), path); err != nil {
+		if err := l.look(t.Context(), tail); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -179,8 +179,9 @@ func TestLive_LongRun(t *testing.T) {
 			r, path := kind.begin(), filepath.Join(t.TempDir(), "history.jsonl")
 			old := r.play(t, path, 10_000)
 			var found []checker.Anomaly
+			tail := &history.Tail{Path: path}
 			l := New(kind.checks(), func(a checker.Anomaly) { found = append(found, a) })
-			if err := l.look(t.Context(), path); err != nil || len(found) > 0 {
+			if err := l.look(t.Context(), tail); err != nil || len(found) > 0 {
 				t.Fatalf("reported an anomaly in a valid history: %+v, %v", found, err)
 			}
 			r.lie(0, old)
@@ -191,7 +192,7 @@ func TestLive_LongRun(t *testing.T) {
 			if _, err := r.text.WriteTo(file); err != nil {
 				t.Fatal(err)
 			}
-			if err := errors.Join(file.Close(), l.look(t.Context(), path)); err != nil {
+			if err := errors.Join(file.Close(), l.look(t.Context(), tail)); err != nil {
 				t.Fatal(err)
 			}
 			if len(found) != 1 || !slices.Contains(kind.anomalies, found[0].Name) || found[0].Key != kind.key {
@@ -215,7 +216,7 @@ func BenchmarkLive(b *testing.B) {
 				b.ReportAllocs()
 				for b.Loop() {
 					l := New(kind.checks(), func(a checker.Anomaly) { b.Fatalf("%+v", a) })
-					if err := l.look(b.Context(), path); err != nil {
+					if err := l.look(b.Context(), &history.Tail{Path: path}); err != nil {
 						b.Fatal(err)
 					}
 				}

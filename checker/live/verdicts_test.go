@@ -99,7 +99,7 @@ func reportedLive(t *testing.T, path, model, level string) (reported bool) {
 		t.Fatal(err)
 	}
 	l := New([]checker.Checker{m.New(scenario.LiveLimits())}, func(checker.Anomaly) { reported = true })
-	if err := l.look(t.Context(), path); err != nil {
+	if err := l.look(t.Context(), &history.Tail{Path: path}); err != nil {
 		t.Fatal(err)
 	}
 	return reported

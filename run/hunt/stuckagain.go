@@ -63,14 +63,15 @@ func (h *hunt) awaitStuckAgain(ctx context.Context, n int, one draw.Run, on *set
 	var calm time.Time         // when the last fault ended
 	var sizes map[string]int64 // of the logs, some time after that
 	last := time.Duration(-1)  // the same as calm, in the history
+	tail := history.Tail{Path: history.RunDir(h.runDir(n)).History()}
 	for wait.For(ctx, poll) {
 		var usual time.Duration
 		h.locked(func() { usual = h.state.Learned.usualRecovery(one.Scenario) })
 		if !h.knowsStuck() || on.waits.Load() == 0 {
 			continue
 		}
-		past := h.historyOf(n)
-		if slices.ContainsFunc(past.Struck(), stillActive) {
+		past, err := tail.Load()
+		if err != nil || slices.ContainsFunc(past.Struck(), stillActive) {
 			continue
 		}
 		if end := past.LastFault(); end != last {
