@@ -177,7 +177,7 @@ func TestJobs_Rest(t *testing.T) {
 			t.Fatal("a run that waits keeps its job")
 		}
 		defer j.rest(searching)()
-		if time.Sleep(time.Minute); j.take(searching) {
+		if synctest.Sleep(time.Minute); j.take(searching) {
 			t.Fatal("too many runs rest")
 		}
 		if done(); !j.crowded() || j.resting != 0 {
