@@ -10,7 +10,6 @@ import (
 	"schism/checker"
 	"schism/cluster/process"
 	"schism/history"
-	"schism/internal/testenv"
 	"schism/nemesis"
 	"schism/run/hunt/internal/draw"
 	"schism/run/internal/memory"
@@ -71,7 +70,6 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 
 // A system that elects a leader only while its clients rest has a bug. One that never does has not.
 func TestHunt_LoadPreventsFailover(t *testing.T) {
-	testenv.Unraced(t, "makes its dozens of runs take minutes")
 	for defects, want := range map[string]string{"load-delays": checker.Unavailable, "no-failover": ""} {
 		in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Text: fmt.Appendf(nil, `
 name: store

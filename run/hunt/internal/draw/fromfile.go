@@ -14,7 +14,7 @@ func (e *episode) fromFile(r *Recipe) (all steps) {
 	if r.Scope != Episode {
 		e.allowAll()
 	}
-	if !e.has(r.faults) { // it is tried in each choice, and reading it takes long
+	if !e.has(r.faults) { // an unfit recipe is tried again and again, and parsing its file is slow
 		return nil
 	}
 	if r.Scope == Episode {

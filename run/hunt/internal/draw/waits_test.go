@@ -10,7 +10,6 @@ import (
 
 	"schism/checker"
 	"schism/history"
-	"schism/internal/testenv"
 	"schism/nemesis"
 	"schism/run/internal/census"
 	"schism/scenario"
@@ -21,7 +20,6 @@ var draws = flag.Int("draws", 1, "how often TestRecipes_NeverWaitInVain runs eac
 
 // No recipe waits for what its own faults prevent: a correct store passes them all.
 func TestRecipes_NeverWaitInVain(t *testing.T) {
-	testenv.Unraced(t, "makes its hundreds of runs take a minute")
 	const text = `
 name: store
 cluster: {system: memory, options: {defects: [offers]}}
