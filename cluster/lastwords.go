@@ -87,6 +87,10 @@ var uncaught = lazy.Regexp(`(?m)^Exception in thread "main" (.*)$`)
 var farewell = lazy.Regexp(`(?m)^(.*\b(?:ERROR|FATAL|PANIC)\b.*)\n(?:.*\b(?:ERROR|FATAL|PANIC)\b.*\n)*` +
 	`(?:.*[]:] +)?(?i:aborting|exiting|terminating|shutting down)\W*\z`)
 
+// aboveUsage matches the error of a Go program with cobra, which prints its usage after any error.
+// Other goroutines may log in between.
+var aboveUsage = lazy.Regexp(`(?m)^(Error: .*)\n(?:.*\n){0,20}Usage:$`)
+
 // LastWords returns the line that best explains why a process exited: the line that blames the
 // machine or names its crash, or otherwise the last one. The log of this process is between the
 // offsets from and to.
@@ -130,6 +134,9 @@ func bestLine(text []byte) string {
 	}
 	if lines := farewell().FindSubmatch(text[max(0, len(text)-afterCause):]); lines != nil {
 		return string(lines[1])
+	}
+	if line := aboveUsage().FindSubmatch(text[max(0, len(text)-afterDenial):]); line != nil {
+		return string(line[1])
 	}
 	return logline.Last(string(withoutUsage(text)))
 }

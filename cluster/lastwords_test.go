@@ -38,6 +38,7 @@ func TestLastWords(t *testing.T) {
 			"panic: runtime error: nil, in log.(*Log).Put",
 		"Caused by: a.AssertionError\n\tat a.b.Log.put(Log.java:7)\n": "a.AssertionError in Log.put",
 		"started\nMemoryError\n": "MemoryError",
+		strings.Repeat("served\n", 99) + "Error: no peer\nserved\nUsage:\n  db [flags]\n": "Error: no peer",
 
 		"EADDRINUSE\nshut down\n":                                          "EADDRINUSE",
 		"SIGABRT: abort\nPC=0x495081 m=0\nrax 0x0\n":                       "SIGABRT: abort",
