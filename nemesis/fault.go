@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"gopkg.in/yaml.v3"
@@ -216,12 +217,20 @@ func decodeFields[F any, P faultPointer[F]](n *yaml.Node, d *strictyaml.Document
 
 // Find returns the kind of fault with a name.
 func Find(name string) (kind Kind, ok bool) {
-	for _, k := range Kinds() {
-		if k.Name == name {
-			return k, true
+	byName.Do(func() {
+		byName.kinds = make(map[string]Kind)
+		for _, k := range Kinds() {
+			byName.kinds[k.Name] = k
 		}
-	}
-	return Kind{}, false
+	})
+	kind, ok = byName.kinds[name]
+	return kind, ok
+}
+
+// byName saves Find from building the table for each step of a schedule.
+var byName struct {
+	sync.Once
+	kinds map[string]Kind
 }
 
 // ParseFault reads what Fault.String writes. It does not check the nodes.

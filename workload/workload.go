@@ -151,6 +151,7 @@ type Kind struct {
 var (
 	addedLock sync.Mutex
 	added     = make(map[string]Kind)
+	built     []Kind // the table, which Find would otherwise build for each call
 )
 
 // Add lets scenarios that are read later name one more workload. It takes the place of one that was
@@ -221,12 +222,18 @@ func table() []Kind {
 
 // Find is the workload of that name.
 func Find(name string) (Kind, bool) {
-	for _, k := range Kinds() {
-		if k.Name == name {
-			return k, true
-		}
+	addedLock.Lock()
+	defer addedLock.Unlock()
+	if built == nil {
+		built = table()
 	}
-	return Kind{}, false
+	if i := slices.IndexFunc(built, func(k Kind) bool { return k.Name == name }); i >= 0 {
+		k := built[i]
+		k.Mix = maps.Clone(k.Mix)
+		return k, true
+	}
+	k, ok := added[name]
+	return k, ok
 }
 
 // Names are the names of all workloads.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	_ "embed" // for the page's template
 	"html/template"
+	"sync"
 
 	"schism/checker"
 )
@@ -29,17 +30,23 @@ func (f *frame) show(v checker.Verdict) { f.Class, f.Glyph, f.Icon = v.String(),
 func (frame) Policy() string      { return policy(scriptJS) }
 func (frame) Style() template.CSS { return template.CSS(styleCSS) }
 
+// parsed has the templates by their texts. A hunt writes its page again after each run.
+var parsed sync.Map
+
 // framed returns a page that uses the templates of frame.html.
 func framed(text string, page any) ([]byte, error) {
-	t, err := template.New("frame").Parse(frameHTML + storyHTML)
-	if err != nil {
-		return nil, err
-	}
-	t, err = t.New("page").Parse(text)
-	if err != nil {
-		return nil, err
+	t, known := parsed.Load(text)
+	if !known {
+		frame, err := template.New("frame").Parse(frameHTML + storyHTML)
+		if err != nil {
+			return nil, err
+		}
+		if t, err = frame.New("page").Parse(text); err != nil {
+			return nil, err
+		}
+		parsed.Store(text, t)
 	}
 	var b bytes.Buffer
-	err = t.Execute(&b, page)
+	err := t.(*template.Template).Execute(&b, page)
 	return b.Bytes(), err
 }

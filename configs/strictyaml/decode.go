@@ -53,7 +53,10 @@ func DecodeOverlaid(file string, data []byte, v any, o *Overlays, vary *Vary, se
 		d.add(1, 1, "", fmt.Sprintf("the file is larger than %d bytes", MaxBytes))
 		return d
 	}
-	d.parse(AsUTF8(data))
+	d.root = recentFiles.parse(string(data), func() (*yaml.Node, bool) {
+		d.parse(AsUTF8(data))
+		return d.root, d.Failures() == 0
+	})
 	if d.root != nil && d.refuseAliases(d.root) && d.refuseStrays(d.root) {
 		o.lay(d)
 		for _, s := range vary.lay(d, set) {

@@ -21,8 +21,13 @@ func (d *Document) set(assignment string) {
 		d.Fail(key, "write path=value, such as workload.rate=500/s", "this is not an assignment")
 		return
 	}
-	var doc yaml.Node
-	if err := yaml.Unmarshal([]byte(text), &doc); err != nil {
+	var err error
+	doc := recentValues.parse(text, func() (*yaml.Node, bool) {
+		doc := new(yaml.Node)
+		err = yaml.Unmarshal([]byte(text), doc)
+		return doc, err == nil
+	})
+	if err != nil {
 		d.Fail(key, "check the brackets and quotes", "invalid YAML: %s", strings.TrimPrefix(err.Error(), "yaml: "))
 		return
 	}
