@@ -58,6 +58,8 @@ func TestRun_CrashAtRestart(t *testing.T) {
 		"one":         {"n3", "{}", false, ""},
 		"one, stop":   {"n3", "{}", true, "--stop-on-anomaly"},
 		"it may exit": {"n3", "{exits: [n3]}", true, ""},
+		"its error":   {"n3", "{exits: [/lease lost/]}", true, ""},
+		"other error": {"n3", "{exits: [/disk lost/]}", true, "--stop-on-anomaly"},
 		"allowed":     {"n3", "{allow: [crashed-node]}", true, ""},
 	} {
 		virtually(t, name, func(t *testing.T) {
@@ -65,7 +67,7 @@ func TestRun_CrashAtRestart(t *testing.T) {
 			o.StopOnAnomaly = c.stop
 			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
 				return restarting{m, func(m *memory.Cluster, node string) {
-					m.Exit(node, cluster.Exit{Status: "exit status 7"})
+					m.Exit(node, cluster.Exit{Status: "exit status 7", Words: "fatal: lease lost"})
 				}}
 			})
 			_, h := mustRun(t.Context(), t, cutLeader(t, "workload.duration=1m", "workload.stop=after-faults",

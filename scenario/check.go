@@ -7,6 +7,7 @@ import (
 
 	"schism/checker"
 	"schism/checker/judge"
+	"schism/checker/nodes"
 	"schism/checker/txn"
 	"schism/configs/strictyaml"
 	"schism/internal/lazy"
@@ -89,9 +90,14 @@ func checkNames(s *Scenario, d *strictyaml.Document) {
 	if len(s.Checks) == 0 {
 		d.Errorf("leave it out for the usual ones", []any{&s.Checks}, "a run without a check proves nothing")
 	}
-	for i := range s.Checks {
-		checkKnown(d, "unknown check %q", &s.Checks[i], judge.CheckNames())
-		c, _ := judge.FindCheck(s.Checks[i])
+	all := judge.Checks()
+	for i, name := range s.Checks {
+		at := slices.IndexFunc(all, func(c judge.CheckKind) bool { return c.Name == name })
+		if at < 0 {
+			checkKnown(d, "unknown check %q", &s.Checks[i], judge.CheckNames())
+			continue
+		}
+		c := all[at]
 		if missing := s.lacks(c.Name); missing != "" {
 			d.Errorf(s.wayOut(missing, "leave it out"), []any{&s.Checks[i]},
 				"the check %s does not work with the system %s, which %s", c.Name, s.Cluster.Name(), missing)
@@ -106,8 +112,16 @@ func checkNames(s *Scenario, d *strictyaml.Document) {
 			checkKnown(d, "unknown anomaly %q", &list[i], checker.AnomalyNames())
 		}
 	}
-	for i := range s.Expect.Exits {
-		checkKnown(d, "there is no node %q", &s.Expect.Exits[i], s.Nodes())
+	for i, entry := range s.Expect.Exits {
+		switch pattern, err := nodes.ErrorPattern(entry); {
+		case err != nil:
+			d.Errorf(`put a \ before each sign that stands for itself`, []any{&s.Expect.Exits[i]}, "%v", err)
+		case pattern == nil:
+			checkKnown(d, "there is no node %q", &s.Expect.Exits[i], s.Nodes())
+		case pattern.MatchString(""):
+			d.Errorf("name the error, or write allow: [crashed-node]", []any{&s.Expect.Exits[i]},
+				"%s matches any error", entry)
+		}
 	}
 	if len(s.Expect.Anomalies) > 0 && s.Expect.Verdict != checker.Invalid {
 		d.Errorf("verdict: invalid", []any{&s.Expect.Verdict, &s.Expect},

@@ -14,7 +14,7 @@ type Expect struct {
 	Verdict   checker.Verdict `yaml:"verdict"` // Unknown, the zero value, means Valid
 	Anomalies []string        `yaml:"anomalies,omitempty,flow"`
 	Allow     []string        `yaml:"allow,omitempty,flow"` // these may be found too
-	// Exits are the nodes that may exit by themselves.
+	// Exits has the nodes that may exit by themselves, and errors with which any may: "/lease lost/".
 	Exits []string `yaml:"exits,omitempty,flow"`
 	// Effects says how often the scenario's own appends must have taken effect, by their names.
 	Effects map[string]checker.Times `yaml:"effects,omitempty,flow"`

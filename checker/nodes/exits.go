@@ -3,6 +3,7 @@ package nodes
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +15,8 @@ import (
 // Exits finds crashed-node: a node that exited by itself. Every history gets this check. If the
 // node had a reason that is not a bug, that is an incident instead.
 type Exits struct {
-	Allowed []string // nodes that may exit
+	// Allowed has the nodes that may exit, and the errors with which any node may: see ErrorPattern.
+	Allowed []string
 }
 
 // Name returns the checker's name in results.
@@ -92,8 +94,24 @@ func (c Exits) incidents(h *history.History) (lines, kinds []string) {
 
 // sort separates the nodes that crashed from those that have an excuse.
 func (c Exits) sort(h *history.History) (crashed []history.Exit, excused history.Causes) {
-	allowed := func(x history.Exit) bool { return slices.Contains(c.Allowed, x.Node) }
-	return blame(h, slices.DeleteFunc(h.UnexpectedExits(), allowed), excuseExit)
+	return blame(h, slices.DeleteFunc(h.UnexpectedExits(), c.Allows), excuseExit)
+}
+
+// Allows reports whether an exit is one of the allowed ones.
+func (c Exits) Allows(x history.Exit) bool {
+	return slices.ContainsFunc(c.Allowed, func(entry string) bool {
+		pattern, _ := ErrorPattern(entry) // a wrong one allows nothing
+		return entry == x.Node || pattern != nil && x.Reason() != "" && pattern.MatchString(x.Reason())
+	})
+}
+
+// ErrorPattern reads an entry of Exits.Allowed that is a regular expression between slashes. It
+// returns nil for the name of a node.
+func ErrorPattern(entry string) (*regexp.Regexp, error) {
+	if len(entry) < 2 || entry[0] != '/' || entry[len(entry)-1] != '/' {
+		return nil, nil
+	}
+	return regexp.Compile(entry[1 : len(entry)-1])
 }
 
 // blame separates the failures of the system from those that have an excuse.
