@@ -71,10 +71,11 @@ func (s *State) stuckLike(f *Finding) *Finding {
 	return nil
 }
 
-// sameResend reports whether a run shows the anomaly of a finding for the same reason, whatever its
-// faults are.
-func (s *State) sameResend(f *Finding, n int) bool {
-	return s.causes().SameResend(f.asCause(), f.Anomalies[0], (*causes.Sighting)(s.Seen[n]))
+// sameReason reports whether a run shows the anomaly of a finding for the same reason, whatever its
+// faults are: both have a resend, or a crash with one error.
+func (s *State) sameReason(f *Finding, n int) bool {
+	ours, seen := f.asCause(), (*causes.Sighting)(s.Seen[n])
+	return s.causes().SameResend(ours, f.Anomalies[0], seen) || ours.SameError(f.Anomalies[0], seen.LastWords)
 }
 
 func (s *sighting) until(anomaly string) []string { return (*causes.Sighting)(s).Until(anomaly) }

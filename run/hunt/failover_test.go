@@ -186,3 +186,15 @@ func TestLeadership_InstantFailover(t *testing.T) {
 		}
 	}
 }
+
+// Followers that have crashed cannot take over.
+func TestLeadership_CrashedFollowers(t *testing.T) {
+	for exits := range 2 {
+		h := struckRun("kill", draw.LongestFailover)
+		h.Exits = make([]history.Exit, exits)
+		var l leadership
+		if said := l.learn(h, false); l.Known != (exits == 0) {
+			t.Errorf("with %d exits: %s", exits, said)
+		}
+	}
+}

@@ -169,7 +169,7 @@ func (fs findings) release(f *Finding) {
 		}
 		seen.Fixed = slices.ContainsFunc(s.Findings, func(g *Finding) bool {
 			tried := seen.Fixed && (g == f || g.Share == 0 && slices.Contains(g.Runs, n))
-			return g.Runs[0] == n || tried && (g.asCause().Fits(seen.until(g.Anomalies[0])) || s.sameResend(g, n))
+			return g.Runs[0] == n || tried && (g.asCause().Fits(seen.until(g.Anomalies[0])) || s.sameReason(g, n))
 		})
 		return !seen.Fixed
 	})
@@ -190,14 +190,15 @@ func (fs findings) simplify(f *Finding) {
 func (fs findings) simplest(f *Finding) int {
 	seen, first := fs.state.Seen, f.Runs[0]
 	if n, ok := fs.untried(f); ok && !f.Rechecked && slices.Compare(seen[n].size(), seen[first].size()) < 0 &&
-		(causes.Subset(causes.OfFiles(seen[first].until(f.Anomalies[0])), seen[n].Has) || fs.state.sameResend(f, n)) {
+		(causes.Subset(causes.OfFiles(seen[first].until(f.Anomalies[0])), seen[n].Has) || fs.state.sameReason(f, n)) {
 		return n
 	}
 	return first
 }
 
 // untried returns the simplest run of a finding from which it has not started yet. That run has no
-// other kinds of faults than the first one, unless both show a resend: they may have another cause.
+// other kinds of faults than the first one, which may be another cause, unless both show the same
+// reason.
 func (fs findings) untried(f *Finding) (best int, ok bool) {
 	seen, first := fs.state.Seen, f.Runs[0]
 	if seen[first] == nil {
@@ -207,7 +208,7 @@ func (fs findings) untried(f *Finding) (best int, ok bool) {
 	for _, n := range f.Runs[1:] {
 		if s := seen[n]; s != nil && !s.Fixed && slices.Contains(s.Anomalies, f.Anomalies[0]) &&
 			(!ok || slices.Compare(s.size(), seen[best].size()) < 0) &&
-			(causes.Subset(faults(n), faults(first)) || fs.state.sameResend(f, n)) && exists(fs.runDir(n)) {
+			(causes.Subset(faults(n), faults(first)) || fs.state.sameReason(f, n)) && exists(fs.runDir(n)) {
 			best, ok = n, true
 		}
 	}

@@ -159,7 +159,8 @@ func TestSuspects_OtherAnomaly(t *testing.T) {
 		{checker.StaleRead, "", checker.GSingle, true},
 	} {
 		s := &State{Seen: map[int]*sighting{1: {Has: []string{"pause"}}}, Findings: []*Finding{
-			{Shows: []string{c.known}, Stage: counting, Needs: strings.Fields(c.needs), Runs: []int{1}},
+			{Anomalies: []string{c.known}, Shows: []string{c.known}, Stage: counting, Needs: strings.Fields(c.needs),
+				Runs: []int{1}},
 			{Anomalies: []string{c.open}, Runs: []int{1}},
 		}}
 		if got := len(s.Suspects(s.Findings[1])) > 0; got != c.want {
@@ -323,5 +324,22 @@ func checkResumed(t *testing.T, h *hunt) {
 	if state.Verdicts["invalid"] != invalid || exists(h.path(trials)) {
 		t.Errorf("%d runs are invalid, and the hunt counts %s; old repetitions: %v", invalid, state.Counts(),
 			exists(h.path(trials)))
+	}
+}
+
+// A finding with an error gets runs with any faults. If it forgot that it has tried one of them, it
+// would start from two runs in turn forever.
+func TestReassign_KeepsTriedCrash(t *testing.T) {
+	fs := findings{fixed(t), new(State), &Options{Dir: t.TempDir(), Say: t.Logf}}
+	for i, fault := range []string{"kill", "partition"} {
+		fs.state.saw(i+1, &sighting{Anomalies: []string{checker.CrashedNode}, Has: []string{fault},
+			LastWords: []string{"panic: no peer"}})
+		fs.assign(i + 1)
+	}
+	f := fs.state.Findings[0]
+	fs.startFrom(f, 2)
+	f.Has, f.Shows, f.Examined = []string{"partition"}, f.Anomalies, true // it has not come back
+	if fs.reassign(); !f.Examined || f.Runs[0] != 2 || len(fs.state.Findings) > 1 {
+		t.Errorf("the finding starts again from run %d, among %v", f.Runs[0], described(fs.state))
 	}
 }

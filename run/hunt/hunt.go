@@ -79,6 +79,7 @@ type hunt struct {
 	stopped  []int              // the next run of each group that has given its job away
 	drawings map[string]drawing // by the name and the place of the finding
 	noted    []string           // the kinds of notes and errors that it has said
+	reopened map[string]int     // how often a crash has come before each part of an opening
 	failures int                // runs of the search in a row without a verdict
 }
 

@@ -205,8 +205,11 @@ func (s *State) saveKnown(f *Finding, dir, folder string) (path string, err erro
 		comments += "# " + lastWordsLabel + history.PlainLine(words) + "\n"
 	}
 	text, err := rewrite(comments+string(found[len(heading().Find(found)):]), func(root *yaml.Node) {
+		if exits := yamlnode.At(root, "expect.exits"); exits != nil {
+			_ = exits.Decode(&expect.Exits) // the hunt has written them
+		}
 		var n yaml.Node
-		_ = n.Encode(expect) // it has only names
+		_ = n.Encode(expect) // it has only texts
 		yamlnode.Put(root, "expect", &n)
 		relative(root, "", home)
 	})

@@ -40,6 +40,7 @@ func (l *leadership) learn(h *history.History, retries bool) string {
 	return said
 }
 
+// learnTimes learns from the faults of the leader. If nodes crashed, no failover need come.
 func (l *leadership) learnTimes(h *history.History, retries bool) string {
 	var gaps []time.Duration
 	faults := h.Struck()
@@ -49,7 +50,7 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 		}
 		if gap, over := writeGap(h, f); over {
 			gaps = append(gaps, gap)
-		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover {
+		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover && len(h.UnexpectedExits()) == 0 {
 			return l.miss(f)
 		}
 	}
@@ -174,8 +175,11 @@ func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over 
 	return gap, over
 }
 
-// doubt says that the hunt has tested no elections, although the writes depend on a leader.
+// doubt says that the hunt has tested no elections, although the writes may depend on a leader.
 func (l *leadership) doubt() string {
+	if !l.Known && l.Tries >= draw.MostTries {
+		return "The hunt could not time a failover, so it tests elections only if the scenario sets timeouts.failover."
+	}
 	if !l.Leads || l.Failover > 0 {
 		return ""
 	}

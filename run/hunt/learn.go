@@ -76,6 +76,9 @@ func (l *experience) measure(one draw.Run, past *history.History) string {
 	case draw.Failovers:
 		return l.Leader.learn(past, retry != "" && retry != workload.RetryNone) + l.compare()
 	case draw.FullSpeed:
+		if len(past.UnexpectedExits()) > 0 { // it has served less than it can
+			return ""
+		}
 		remembered := l.Pace.Capacity
 		if l.Earlier != nil && remembered == l.Earlier.Capacity {
 			l.Pace.Capacity = 0
@@ -260,6 +263,9 @@ func (h *hunt) avoided(n int, random *rand.Rand) (kinds []string) {
 			needs = causes.OfFaults(causes.Essential(f.Has))
 		}
 		share := float64(len(f.Runs)+f.Again) / float64(runs)
+		if h.state.allowedErrors(f) != nil {
+			continue
+		}
 		if len(needs) == 0 || f.Known == "" && (random.Float64() >= 6*share || stuckElsewhere && f.stuck()) {
 			continue
 		}

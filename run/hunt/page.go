@@ -191,6 +191,9 @@ func (f *Finding) Often() string {
 	case !f.Examined && cameBack && f.Ready && len(f.Has) == 0:
 		return fmt.Sprintf("%d of %d runs of its scenario find it. It needs no fault, so it has no control. The hunt "+
 			"has not finished its settings and its count.", f.Failed, f.Of)
+	case !f.Examined && cameBack && f.Ready:
+		return fmt.Sprintf("%d of %d runs of its scenario find it. The hunt has found no control, and has not "+
+			"finished its settings and its count.", f.Failed, f.Of)
 	case !f.Examined && cameBack:
 		return fmt.Sprintf("%d of %d runs of its scenario find it. The hunt has not finished the smallest scenario "+
 			"and its control.", f.Failed, f.Of)

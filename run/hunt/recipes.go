@@ -73,6 +73,7 @@ func (h *hunt) charge(one draw.Run, r *checker.Result, past *history.History, to
 			delete(h.state.Learned.Turns, name)
 		}
 	}
+	h.reopen(one, r, past)
 }
 
 func (s *State) account(recipe string) *Account {

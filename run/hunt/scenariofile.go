@@ -41,6 +41,7 @@ func (fs findings) writeFirst(f *Finding) {
 	s, err := fs.scenarioOf(f.Runs[0], f.Anomalies[0])
 	if err == nil {
 		f.Suspect = s.Suspect
+		fs.state.allowCrashes(s.Scenario, f)
 		shrink.Fit(s.Scenario, fs.state.Learned.Startup)
 		s, err = shrink.Brief(s.Scenario)
 	}

@@ -68,8 +68,8 @@ func lastOfGroup(n int) int { return (n + draw.GroupSize - 1) / draw.GroupSize *
 // clusters begins the names of the folders of clusters that several runs use.
 const clusters = "cluster-"
 
-// search plays a run of the search and records it. The result is nil if there is no verdict. If
-// that happens again and again, it is an error.
+// search plays a run of the search and records it. The result is nil if there is no verdict, or a
+// node has crashed as in a finding. Many runs in a row without a verdict are an error.
 func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*checker.Result, error) {
 	const mostFailures = 5
 	s := one.Scenario
@@ -99,8 +99,17 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	}
 	past := h.historyOf(n)
 	r = h.state.withIgnoredCrash(ctx, r, past)
+	crashed, failures := false, 0
+	h.locked(func() { crashed = h.state.countCrashes(s, past) })
+	if crashed && r != nil && r.Verdict != checker.Valid && r.Verdict != checker.Invalid {
+		h.charge(one, nil, past, time.Since(began))
+		h.update(func() {
+			h.state.Learned.Moments.learn(s, history.RunDir(h.runDir(n)))
+			h.state.Verdicts[crashedAgain]++
+		})
+		return nil, nil
+	}
 	h.charge(one, r, past, time.Since(began))
-	failures := 0
 	h.locked(func() {
 		h.state.noteWaste(n, s, r, err)
 		h.state.Learned.learnStart(s, past, err)
@@ -119,7 +128,9 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	} else if err != nil {
 		h.sayError(n, err)
 	}
-	h.judged(n, earlier, r)
+	if h.judged(n, earlier, r); crashed {
+		return nil, nil
+	}
 	return r, nil
 }
 

@@ -77,7 +77,8 @@ type Finding struct {
 	Message   string            `json:"message"`          // of the first anomaly
 	Others    map[string]string `json:"others,omitempty"` // the messages of the others, by their names
 	Runs      []int             `json:"runs"`             // that found it; its scenario comes from the first
-	// Again counts the runs that ended early, because their system seemed stuck in the same way.
+	// Again counts the runs that ended early, because their system seemed stuck in the same way, and
+	// those that allowed its crash and had it.
 	Again int `json:"again,omitempty"`
 	// Lags is true if its first run waited long for replicas: before it called their writes lost, or
 	// before it called the system unavailable, because large values may have been on their way.

@@ -173,8 +173,10 @@ func (s *State) looksPast(run *scenario.Scenario) []string {
 	for _, f := range s.Findings {
 		past := causes.OnlyLoad(f.Has) || f.Stage > shrinkingFaults && (len(f.Needs) == 0 || run.Seed%2 == 0)
 		for _, name := range f.Anomalies {
-			if breaks := name == checker.CrashedNode || name == checker.Unavailable || isLoss(name); past ||
-				!breaks && !f.rare() {
+			breaks := name == checker.CrashedNode || name == checker.Unavailable || isLoss(name)
+			if name == checker.CrashedNode && len(run.Expect.Exits) > 0 { // the run allows the frequent errors
+				continue
+			} else if past || !breaks && !f.rare() {
 				all = append(all, name)
 			}
 		}

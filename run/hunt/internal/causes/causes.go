@@ -16,6 +16,7 @@
 //   - A finding that loses writes through its disk also explains the Consequences of that loss.
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause.
+//   - A finding that needs no fault explains either crashes and outages, or wrong answers.
 //   - If the system has sent a write again, and it took effect twice, the faults do not matter.
 //   - If clients have only seen unanswered writes that vanish, the name of the anomaly and the
 //     files do not matter. Such a finding explains no loss of an acknowledged write.
@@ -111,7 +112,7 @@ type Findings struct {
 // Explains reports whether the finding may be the cause of an anomaly in a run with these traits.
 // As long as its needs are unknown, it may be the cause of all anomalies of its run.
 func (f Finding) Explains(anomaly string, lastWords, has []string) bool {
-	ours := !f.known() && !f.Examined || slices.Contains(f.Shows, anomaly)
+	ours := !f.known() && !f.Examined || slices.Contains(f.shows(), anomaly)
 	if same, sure := SameCrash(f.LastWords, lastWords); sure && ours && anomaly == checker.CrashedNode {
 		return same
 	}
@@ -121,7 +122,7 @@ func (f Finding) Explains(anomaly string, lastWords, has []string) bool {
 		like := func(own string) bool {
 			return own == anomaly || own == symptom(anomaly) || len(f.Needs) > 0 && symptom(own) == symptom(anomaly)
 		}
-		return slices.ContainsFunc(slices.Concat(f.Shows, f.Aliases), like) && Subset(f.Needs, has) ||
+		return slices.ContainsFunc(slices.Concat(f.shows(), f.Aliases), like) && Subset(f.Needs, has) ||
 			like(f.Anomalies[0]) && f.ofFeature(has)
 	case f.Examined: // it did not come back
 		return anomaly == f.Anomalies[0] && f.Fits(has)
@@ -138,8 +139,8 @@ func (f Finding) Fits(has []string) bool {
 	return len(ours) == 0 || len(theirs) == 0 || OnlyLoad(ours) || Overlap(ours, theirs)
 }
 
-// sameError reports whether an anomaly is a crash with the very error of the finding.
-func (f Finding) sameError(anomaly string, lastWords []string) bool {
+// SameError reports whether an anomaly is a crash with the very error of the finding.
+func (f Finding) SameError(anomaly string, lastWords []string) bool {
 	same, sure := SameCrash(f.LastWords, lastWords)
 	return same && sure && anomaly == checker.CrashedNode
 }
@@ -201,7 +202,7 @@ func (fs Findings) mayHide(f Finding, anomaly string, in *Sighting) bool {
 	}
 	harsher := func(milder string) bool { return !Subset(beyond(milder, has), tried) }
 	switch {
-	case !f.known() || f.sameError(anomaly, in.LastWords) || fs.stuckAlike(f, anomaly, in) || f.ofFeature(has):
+	case !f.known() || f.SameError(anomaly, in.LastWords) || fs.stuckAlike(f, anomaly, in) || f.ofFeature(has):
 		return false
 	case len(OfFaults(f.Needs)) == 0:
 		return len(OfFaults(has)) > 0 && len(OfFaults(tried)) == 0 || slices.ContainsFunc(has, harsher)
@@ -241,7 +242,7 @@ func (fs Findings) Same(i int, has []string) int {
 		}
 		explained := func(anomaly string) bool { return other.Explains(anomaly, f.LastWords, has) }
 		sameFaults := Subset(OfFaults(has), other.Needs)
-		decided := other.ofFeature(has) || other.sameError(f.Anomalies[0], f.LastWords)
+		decided := other.ofFeature(has) || other.SameError(f.Anomalies[0], f.LastWords)
 		if (sameFaults || decided) && explained(f.Anomalies[0]) ||
 			sameFaults && len(other.Needs) > 0 && slices.ContainsFunc(f.typical(), explained) {
 			return k
@@ -286,16 +287,28 @@ func (fs Findings) Suspects(f Finding, i int) []int {
 // anything. But outages and crashes seldom share a cause with wrong answers. And every run has the
 // faults of a finding that needs none, so only its own anomalies count, by any name.
 func (f Finding) mayLeadTo(anomaly string) bool {
-	stops := func(name string) bool {
-		return slices.Contains([]string{checker.CrashedNode, checker.NoRecovery, checker.Unavailable,
-			checker.StuckFollower, checker.StuckChange}, name)
-	}
-	return slices.ContainsFunc(f.Shows, func(own string) bool {
+	return slices.ContainsFunc(f.shows(), func(own string) bool {
 		if len(f.Needs) == 0 {
 			return symptom(own) == symptom(anomaly) || slices.Contains(otherNames[own], anomaly)
 		}
 		return own == checker.LostWrite || stops(own) == stops(anomaly)
 	})
+}
+
+// stops reports whether an anomaly is a crash or an outage, and no wrong answer.
+func stops(anomaly string) bool {
+	return slices.Contains([]string{checker.CrashedNode, checker.NoRecovery, checker.Unavailable,
+		checker.StuckFollower, checker.StuckChange}, anomaly)
+}
+
+// shows returns the anomalies of its scenario that the finding stands for. A scenario without
+// faults has every bug that needs none, so nothing links its crashes to its wrong answers.
+func (f Finding) shows() []string {
+	if !f.known() || len(OfFaults(f.Needs)) > 0 {
+		return f.Shows
+	}
+	own := stops(f.Anomalies[0])
+	return slices.DeleteFunc(slices.Clone(f.Shows), func(name string) bool { return stops(name) != own })
 }
 
 // partOf reports whether the finding shows an anomaly of another one with fewer of its faults.
@@ -318,6 +331,12 @@ func (fs Findings) LikelyNeeds(i int) []string {
 	if f.known() || len(f.Runs) < 2 {
 		return OfFaults(f.Needs)
 	}
+	return fs.CommonFaults(i)
+}
+
+// CommonFaults returns the faults of the scenario of finding i that all of its runs have.
+func (fs Findings) CommonFaults(i int) []string {
+	f := fs.All[i]
 	common := OfFaults(Essential(f.Has))
 	for _, n := range f.Runs {
 		if s := fs.Seen(n); s != nil {
@@ -365,7 +384,7 @@ func (fs Findings) Odds(i int) int {
 		odds *= 4
 	}
 	for _, other := range fs.All {
-		if other.known() && slices.ContainsFunc(slices.Concat(other.Shows, other.Aliases), f.hasSymptom) &&
+		if other.known() && slices.ContainsFunc(slices.Concat(other.shows(), other.Aliases), f.hasSymptom) &&
 			(f.Early || !other.Early) && !fs.stuckOtherwise(other, f.Anomalies[0], fs.Seen(f.Runs[0])) {
 			return 4 * odds // a second one only shows that this symptom has many causes
 		}

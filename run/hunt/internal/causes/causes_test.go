@@ -187,3 +187,18 @@ func TestCause_LargeValues(t *testing.T) {
 		t.Error("a finding that is known to need no large values must explain both")
 	}
 }
+
+// Both bugs show in each run without a fault, and each needs its own finding.
+func TestSame_CrashBesideStaleRead(t *testing.T) {
+	both, words := []string{"crashed-node", "stale-read"}, []string{"panic: no peer"}
+	for _, needs := range [][]string{nil, {"kill"}} {
+		crash := Finding{Anomalies: both, Shows: both, LastWords: words, Needs: needs, Stage: 1}
+		stale := crash
+		stale.Anomalies = []string{"stale-read", "crashed-node"}
+		for i := range 2 {
+			if same := (Findings{All: []Finding{crash, stale}}).Same(i, needs) >= 0; same != (needs != nil) {
+				t.Errorf("with the faults %v, finding %d has the cause of the other: %v", needs, i, same)
+			}
+		}
+	}
+}

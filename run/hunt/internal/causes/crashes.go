@@ -1,6 +1,7 @@
 package causes
 
 import (
+	"regexp"
 	"strings"
 
 	"schism/checker"
@@ -88,4 +89,28 @@ func SameCrash(a, b []string) (same, sure bool) {
 func lacksPlace(reason, other string) bool {
 	bare := strings.HasSuffix(reason, "Error") || strings.HasSuffix(reason, "Exception")
 	return bare && strings.HasPrefix(other, reason) || strings.HasPrefix(other, reason+" "+in)
+}
+
+// ErrorPatterns returns an entry of expect.exits for each of some last words that sets its crash
+// apart from all others. It matches the same error with other numbers, paths and values.
+func ErrorPatterns(lastWords []string) (patterns []string) {
+	for _, words := range lastWords {
+		if same, sure := SameCrash([]string{words}, []string{words}); !same || !sure {
+			continue
+		}
+		line, _, _ := strings.Cut(words, "; ")
+		line, function := logline.CutPlace(line)
+		var end string // what must stay as it is
+		if code := errorCode().FindStringSubmatchIndex(line); code != nil {
+			line, end = line[:code[0]], ".*"+regexp.QuoteMeta(line[code[0]:code[3]])+`\b`
+		}
+		if logline.NamesFunction(line) {
+			line, end = "", regexp.QuoteMeta(words)+"$"
+		} else if function != "" {
+			end += ".* " + regexp.QuoteMeta(function) + "$"
+		}
+		kind := logline.Kind(values().ReplaceAllString(line, logline.Wildcard))
+		patterns = append(patterns, "/"+logline.Pattern(kind)+end+"/")
+	}
+	return patterns
 }

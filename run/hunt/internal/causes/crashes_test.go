@@ -7,6 +7,7 @@ import (
 	"schism/checker"
 	"schism/checker/nodes"
 	"schism/history"
+	"schism/internal/logline"
 )
 
 // The last words of a node decide whether a finding explains its crash. Without them, the faults
@@ -80,5 +81,31 @@ func TestSameCrash_Signals(t *testing.T) {
 		if same, sure := SameCrash(c.a, c.b); same != c.same || sure != c.sure {
 			t.Errorf("%+v: same is %t, and sure is %t", c, same, sure)
 		}
+	}
+}
+
+// A pattern allows the exits that a finding explains, and no others.
+func TestErrorPatterns(t *testing.T) {
+	const null = "panic: runtime error: invalid memory address or nil pointer dereference"
+	crashes := [][2]string{
+		{`panic: cannot open "a.log" in /data/n1: term 7`, `panic: cannot open "b.log" in /tmp/other: term 12`},
+		{"Fri Jan 8 fatal: the log is broken (really?)", "Sat Feb 9 fatal: the log is broken (really?)"},
+		{"fatal: the store failed with error -22 at 5", "fatal: the store failed with error -22 at 6"},
+		{"fatal: the store failed with error -2 at 5", "fatal: the store failed with error -2"},
+		{null + ", in kv.(*Client).Set", null + ", in kv.(*Client).Set"},
+		{null + ", in kv.(*Client).SetAll", null + ", in kv.(*Client).SetAll"},
+		{logline.Segfault + " in log_get", logline.Segfault + " in log_get"},
+		{logline.Segfault + " in log_get2", logline.Segfault + " in log_get2"},
+	}
+	for i, ours := range crashes {
+		allowed := nodes.Exits{Allowed: ErrorPatterns(ours[:1])}
+		for k, other := range crashes {
+			if allowed.Allows(history.Exit{Node: "n1", Words: other[1]}) != (i == k) {
+				t.Errorf("%q is wrong about %q", allowed.Allowed, other[1])
+			}
+		}
+	}
+	if got := ErrorPatterns([]string{null, logline.Segfault, "listening on port 80"}); got != nil {
+		t.Errorf("these words name no cause, but have the patterns %q", got)
 	}
 }

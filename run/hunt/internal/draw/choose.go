@@ -16,6 +16,8 @@ import (
 type Run struct {
 	*scenario.Scenario
 	Recipe *Recipe
+	// Opens has the entries in Turns for the parts of an opening that the run does.
+	Opens []string
 }
 
 // ErrUnfit means that a recipe does not apply to a system or a run. Any other error is a bug.
@@ -60,7 +62,9 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 	}
 	for _, scope := range scopes {
 		run.Recipe, err = d.writer().choose(scope, func(r *Recipe) (err error) {
+			d.opened = new([]string)
 			run.Scenario, err = d.turnOf(r)
+			run.Opens = *d.opened
 			return err
 		})
 		if !errors.Is(err, ErrUnfit) {

@@ -26,6 +26,7 @@ type draft struct {
 	withDisks   bool // the runs of its group may have disks that can fail
 	settings    []string
 	base        *scenario.Scenario // with these settings, and without faults
+	opened      *[]string          // see Run.Opens; all copies of the draft share it
 }
 
 // newDraft chooses everything but the faults.
@@ -34,7 +35,7 @@ func (s *Space) newDraft(l Lessons, seed uint64, n int) (d *draft, err error) {
 	place := group*GroupSize + (n-1)%GroupSize + 1 // in the whole hunt
 	ofGroup := rand.New(rand.NewPCG(seed+1, uint64(group)))
 	d = &draft{Space: s, lessons: l, number: n, random: rand.New(rand.NewPCG(seed, uint64(place))),
-		combination: s.combination(seed, group)}
+		combination: s.combination(seed, group), opened: new([]string)}
 	d.settings = []string{fmt.Sprintf("name=%s-%d", d.Name, n), fmt.Sprintf("seed=%d", 1+d.random.IntN(1_000_000))}
 	if d.base, err = d.parse(d.combination, d.settings...); err != nil {
 		return nil, err

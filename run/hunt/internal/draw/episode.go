@@ -116,7 +116,9 @@ func (e *episode) secondLeader(fault, first step) steps {
 func (e *episode) opens(part string) bool {
 	key := e.recipe + "/" + part
 	_, done := e.lessons.Turns[key]
-	e.lessons.Turns[key] = Turn{}
+	if !done {
+		e.lessons.Turns[key], *e.opened = Turn{}, append(*e.opened, key)
+	}
 	return !done
 }
 

@@ -16,6 +16,9 @@ const LongestFailover = 20 * time.Second
 // first. Many systems serve writes before their replicas are known, or have their first copy.
 const Settling = 15 * time.Second
 
+// MostTries limits the runs that try in vain to time a failover.
+const MostTries = 4
+
 // slowFailover is the time from which the hunt asks whether its own load is to blame.
 const slowFailover = 6 * time.Second
 
@@ -23,7 +26,6 @@ const slowFailover = 6 * time.Second
 // it, and another one cuts it off: many systems notice a closed connection much sooner than
 // silence.
 func (e *episode) failovers() (all steps) {
-	const mostTries = 4
 	kinds := e.possible("kill", "partition", "pause")
 	kinds = kinds[:min(len(kinds), 2)]
 	i := slices.IndexFunc(kinds, func(kind string) bool {
@@ -33,7 +35,7 @@ func (e *episode) failovers() (all steps) {
 		return e.opens(kind)
 	})
 	known := e.lessons.Leader
-	if i < 0 && !known.Known && known.Tries < mostTries && e.lessons.Running[Failovers] == 0 {
+	if i < 0 && !known.Known && known.Tries < MostTries && e.lessons.Running[Failovers] == 0 {
 		i = 0
 	}
 	slow := known.Leads && (known.Failover == 0 || known.Failover > slowFailover)
