@@ -90,14 +90,11 @@ func checkNames(s *Scenario, d *strictyaml.Document) {
 	if len(s.Checks) == 0 {
 		d.Errorf("leave it out for the usual ones", []any{&s.Checks}, "a run without a check proves nothing")
 	}
-	all := judge.Checks()
-	for i, name := range s.Checks {
-		at := slices.IndexFunc(all, func(c judge.CheckKind) bool { return c.Name == name })
-		if at < 0 {
+	for i := range s.Checks {
+		c, known := judge.FindCheck(s.Checks[i])
+		if !known {
 			checkKnown(d, "unknown check %q", &s.Checks[i], judge.CheckNames())
-			continue
 		}
-		c := all[at]
 		if missing := s.lacks(c.Name); missing != "" {
 			d.Errorf(s.wayOut(missing, "leave it out"), []any{&s.Checks[i]},
 				"the check %s does not work with the system %s, which %s", c.Name, s.Cluster.Name(), missing)

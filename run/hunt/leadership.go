@@ -40,7 +40,7 @@ func (l *leadership) learn(h *history.History, retries bool) string {
 	return said
 }
 
-// learnTimes learns from the faults of the leader. If nodes crashed, no failover need come.
+// learnTimes learns from the faults of the leader. It expects no failover from nodes that crashed.
 func (l *leadership) learnTimes(h *history.History, retries bool) string {
 	var gaps []time.Duration
 	faults := h.Struck()
@@ -178,7 +178,7 @@ func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over 
 // doubt says that the hunt has tested no elections, although the writes may depend on a leader.
 func (l *leadership) doubt() string {
 	if !l.Known && l.Tries >= draw.MostTries {
-		return "The hunt could not time a failover, so it tests elections only if the scenario sets timeouts.failover."
+		return "The hunt could not time a failover, so it may not have tested elections. Set timeouts.failover."
 	}
 	if !l.Leads || l.Failover > 0 {
 		return ""

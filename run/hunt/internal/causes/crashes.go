@@ -98,19 +98,30 @@ func ErrorPatterns(lastWords []string) (patterns []string) {
 		if same, sure := SameCrash([]string{words}, []string{words}); !same || !sure {
 			continue
 		}
-		line, _, _ := strings.Cut(words, "; ")
-		line, function := logline.CutPlace(line)
-		var end string // what must stay as it is
-		if code := errorCode().FindStringSubmatchIndex(line); code != nil {
-			line, end = line[:code[0]], ".*"+regexp.QuoteMeta(line[code[0]:code[3]])+`\b`
-		}
-		if logline.NamesFunction(line) {
-			line, end = "", regexp.QuoteMeta(words)+"$"
-		} else if function != "" {
-			end += ".* " + regexp.QuoteMeta(function) + "$"
-		}
-		kind := logline.Kind(values().ReplaceAllString(line, logline.Wildcard))
-		patterns = append(patterns, "/"+logline.Pattern(kind)+end+"/")
+		patterns = append(patterns, "/"+errorPattern(words)+"/")
 	}
 	return patterns
+}
+
+// errorPattern keeps the code and the function of an error, and ends where its words do.
+func errorPattern(words string) (pattern string) {
+	const end = "(;|$)"
+	kindOf := func(text string) string { return logline.Kind(values().ReplaceAllString(text, logline.Wildcard)) }
+	line, _, _ := strings.Cut(words, "; ")
+	if logline.NamesFunction(line) {
+		return regexp.QuoteMeta(line) + end
+	}
+	line, function := logline.CutPlace(line)
+	if code := errorCode().FindStringSubmatchIndex(line); code != nil {
+		pattern = logline.Pattern(kindOf(line[:code[0]])) + ".*" + regexp.QuoteMeta(line[code[0]:code[3]]) + `\b.*`
+		line = line[code[3]:]
+	}
+	kind := kindOf(line)
+	switch pattern += logline.Pattern(kind); {
+	case function != "":
+		return pattern + ".* " + regexp.QuoteMeta(function) + end
+	case strings.HasSuffix(kind, logline.Wildcard):
+		return pattern
+	}
+	return pattern + end
 }
