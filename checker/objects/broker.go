@@ -112,10 +112,16 @@ func emptied(k *key) int32 {
 			last = o.call
 		}
 	}
-	if end == none || k.ops[end].ret < last {
+	if end == none || k.ops[end].ret < last || troubled(k.h) && k.source(&k.ops[end]).Name() != history.Final {
 		return none
 	}
 	return end
+}
+
+// troubled reports whether a run may have ended before its clients had waited for the missing
+// messages. Then only the dequeues that follow this wait prove a loss.
+func troubled(h *history.History) bool {
+	return h.Interrupted != "" || h.Torn != "" || len(h.Incidents)+len(h.NotBack)+len(h.NotRecovered) > 0
 }
 
 // undelivered returns the enqueues that were acknowledged before an event and whose message never

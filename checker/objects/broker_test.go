@@ -197,3 +197,26 @@ func TestBroker(t *testing.T) {
 		}
 	}
 }
+
+// A message may wait to be delivered again. If the run ended before it had waited for that, a queue
+// that once looked empty has lost nothing.
+func TestBroker_NoFinalRead(t *testing.T) {
+	for name, h := range map[string]history.History{
+		"interrupted": {Interrupted: "after 1 s of 4 s"},
+		"torn":        {Torn: "the last line is incomplete"},
+		"unread":      {Incidents: []string{"the final read of y did not end"}},
+		"down":        {NotBack: []history.Exit{{Node: "n1"}}},
+		"stuck":       {NotRecovered: []history.Exit{{Node: "n1"}}},
+	} {
+		h.Operations = script(t, `
+			0 1 enqueue 1
+			2 3 dequeue - null`)
+		if check := (Broker{}).Check(t.Context(), &h); check.Verdict != checker.Unknown {
+			t.Errorf("%s: %v, want unknown", name, check.Verdict)
+		}
+		h.Operations[1].Rare = &history.Rare{Name: history.Final}
+		if check := (Broker{}).Check(t.Context(), &h); check.Verdict != checker.Invalid {
+			t.Errorf("%s, with a final read: %v, want invalid", name, check.Verdict)
+		}
+	}
+}
