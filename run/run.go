@@ -272,7 +272,7 @@ func (r *run) start(ctx context.Context) error {
 	r.watch = observer.New(observer.Config{
 		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(), Layout: layout,
 		Stall: r.s.LivenessLimits().Stall, Absent: r.journal.absent, Hang: r.journal.hang, Log: r.log, Bulky: size > 0,
-		Members: r.roster.Members,
+		Members: r.roster.Members, Sparing: r.o.Hunt.Sparing,
 	})
 	r.health = r.newMonitor()
 	r.view.setLeaders(r.watch.Leaders)

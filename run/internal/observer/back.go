@@ -53,6 +53,7 @@ func (o *Observer) Answered(node string, since time.Time) bool {
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.want()
 	s, ok := o.seen[node]
 	return ok && s.err == nil && s.at.After(since)
 }

@@ -68,6 +68,8 @@ type Config struct {
 	// Bulky is true if values are large. A correct node may then apply nothing for long, while it
 	// receives a snapshot. Each new leader begins that transfer again.
 	Bulky bool
+	// Sparing lets nodes rest between the polls, if those are commands: see rests.go.
+	Sparing bool
 }
 
 // Observer polls every node for its role and records each change. Selectors, log lines and the
@@ -85,6 +87,7 @@ type Observer struct {
 	led      []string              // nodes that led since recording began, the last one first
 	still    map[string]standstill // per node, since the last event of a fault, or since CaughtUp began
 	changed  chan struct{}         // closed and replaced after each request
+	rests    rests
 }
 
 type sighting struct {
@@ -93,6 +96,7 @@ type sighting struct {
 	at     time.Time
 	leads  time.Time // when the node began to claim that it leads; zero: it does not
 	named  bool      // it has named a leader, now or earlier
+	rests  bool      // it has skipped a poll since
 }
 
 // New returns an observer that has seen nothing yet.
@@ -209,6 +213,9 @@ func (o *Observer) watchNode(ctx context.Context, node string) error {
 			return nil
 		case <-tick.C:
 		}
+		if o.rest(ctx, node) {
+			tick.Reset(o.polling.every)
+		}
 		if role.Role != down || !o.Members().Has(node) {
 			asked = time.Now()
 		}
@@ -237,6 +244,7 @@ func (o *Observer) recordRole(node string, role history.Role) error {
 	news := record != nil && (role != o.recorded[node] || o.rivalled(node, role))
 	if news {
 		o.recorded[node] = role
+		o.want()
 	}
 	o.mu.Unlock()
 	if !news {
@@ -299,6 +307,7 @@ func (o *Observer) await(ctx context.Context, what string, cond func(map[string]
 	pending.Seen(ctx, lastSeen{o})
 	for {
 		o.mu.Lock()
+		o.want()
 		fresh := o.fresh()
 		holds, changed := cond(fresh), o.changed
 		o.mu.Unlock()
@@ -318,7 +327,7 @@ func (o *Observer) await(ctx context.Context, what string, cond func(map[string]
 func (o *Observer) fresh() map[string]sighting {
 	fresh, members := make(map[string]sighting), o.Members()
 	for node, s := range o.seen {
-		if s.err == nil && time.Since(s.at) < o.polling.stale && members.MayHave(node) {
+		if s.err == nil && !s.rests && time.Since(s.at) < o.polling.stale && members.MayHave(node) {
 			fresh[node] = s
 		}
 	}
