@@ -148,7 +148,7 @@ func (r *run) end(ctx context.Context, last *final.Reader) health.End {
 			was, _ := r.unavailable(ctx)
 			return was && !others
 		}),
-		MayPause: r.s.Limits.LeaderChanges == nil && r.s.Limits.TermGrowth == nil, // a pause may cause an election
+		MayPause: r.mayPause(),
 		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),
 		Kind:     r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Unused: r.kind().New(unused),
 		Dial: r.clients.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.clients.size,
@@ -156,6 +156,12 @@ func (r *run) end(ctx context.Context, last *final.Reader) health.End {
 		Restarted: r.journal.env.Load().Restarted, LastWords: r.lastWords,
 		Paused: func(nodes []string) { r.journal.paused.Store(&nodes) },
 	}
+}
+
+// mayPause reports whether the check recovery may pause nodes. A pause may cause an election.
+func (r *run) mayPause() bool {
+	limits, forbidden := r.s.Limits, r.o.Hunt.NoPauses
+	return limits.LeaderChanges == nil && limits.TermGrowth == nil && (forbidden == nil || !forbidden())
 }
 
 // lastWords returns the line at the end of a node's log that best explains a failure, or "".

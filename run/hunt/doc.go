@@ -28,6 +28,8 @@
 //     a fault. If that helps, each later run begins so. If not, none waits for an election.
 //     If a failover takes over 6 s or never comes, another run lets the clients rest. If that is
 //     three times as quick, later runs demand it under load too (leadership.go).
+//     If it takes over 3.5 s, the check recovery pauses no node in the runs that time it, at full
+//     speed, or while an anomaly shrinks that came before that check.
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
 //     25 to 150 operations a second. The shortest time-out is eight latencies, and at least 500 ms.
 //   - The times until the first write, a start, and a recovery of all nodes. Later runs wait a

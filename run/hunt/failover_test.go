@@ -1,18 +1,23 @@
 package hunt
 
 import (
+	"context"
 	"fmt"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"schism/checker"
+	"schism/cluster"
 	"schism/cluster/process"
 	"schism/history"
 	"schism/nemesis"
 	"schism/run/hunt/internal/draw"
 	"schism/run/internal/memory"
+	"schism/scenario"
 )
 
 // The first run shows how the system fails over, and later runs use that. An election of the store
@@ -195,6 +200,49 @@ func TestLeadership_CrashedFollowers(t *testing.T) {
 		var l leadership
 		if said := l.learn(h, false); l.Known != (exits == 0) {
 			t.Errorf("with %d exits: %s", exits, said)
+		}
+	}
+}
+
+// pauses is a cluster that reports each pause of a node.
+type pauses struct {
+	cluster.Cluster
+	note func()
+}
+
+func (p pauses) PauseNode(ctx context.Context, node string) error {
+	p.note()
+	return p.Cluster.PauseNode(ctx, node)
+}
+
+// The check recovery pauses nodes, which may cost a failover each time. If that is slow, the runs
+// that shrink an anomaly from before the pauses leave them out.
+func TestHunt_SlowToPause(t *testing.T) {
+	for failover, want := range map[time.Duration]bool{time.Second: true, 10 * time.Second: false} {
+		h := &hunt{o: options(t, 1), Space: few(t, `
+name: store
+cluster: {runtime: process, system: plain-memory, nodes: 3, options: {defects: [stale-reads]}}
+workload: {name: register, clients: 3, rate: 40/s, keys: 1}
+timeouts: {failover: 300ms}
+`, "partition")}
+		var shrinks sync.Map // by the directory of a run
+		var paused atomic.Bool
+		h.o.Run.Binary = "unused"
+		h.o.Run.Start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+			c, err := memory.Start(ctx, on, spec)
+			shrinking, _ := shrinks.Load(spec.Dir)
+			return pauses{c, func() { paused.CompareAndSwap(false, shrinking == true) }}, err
+		}
+		h.play = func(ctx context.Context, s *scenario.Scenario, dir string, on *setup) (*checker.Result, error) {
+			shrinks.Store(dir, on.ends.anomaly != "")
+			return h.playWhole(ctx, s, dir, on)
+		}
+		state := &State{For: time.Hour, Seed: 1, Learned: experience{Leader: leadership{AfterCut: failover}}}
+		synctest.Test(t, func(t *testing.T) {
+			until(t, h, state, func(s State) bool { return len(s.Findings) > 0 && s.Findings[0].Stage > shrinkingFaults })
+		})
+		if paused.Load() != want {
+			t.Errorf("with a failover of %v, the shrinking has paused nodes: %v", failover, paused.Load())
 		}
 	}
 }

@@ -177,8 +177,9 @@ func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over 
 
 // doubt says that the hunt has tested no elections, although the writes may depend on a leader.
 func (l *leadership) doubt() string {
-	if !l.Known && l.Tries >= draw.MostTries {
-		return "The hunt could not time a failover, so it may not have tested elections. Set timeouts.failover."
+	if draw.Leadership(*l).Untimed() {
+		return fmt.Sprintf("The hunt could not time a failover. It has assumed %v if the system names its leader, "+
+			"and has demanded no limit. Set timeouts.failover.", draw.AssumedFailover)
 	}
 	if !l.Leads || l.Failover > 0 {
 		return ""

@@ -109,6 +109,7 @@ type shortcuts struct {
 	giveUp  time.Duration // see run.Options
 	guess   bool          // a run that gives up counts as one that is stuck
 	lag     time.Duration // see hooks.Hunt; the verdict then proves nothing
+	live    bool          // the anomaly comes before the check recovery: see slowToPause
 	apart   string        // names runs that do not count with the earlier ones of their scenario
 }
 
@@ -257,6 +258,9 @@ func (e *examiner) sample(
 ) (*shrink.Candidate, tally, error) {
 	e.locked(func() {
 		e.ends.anomaly = f.Anomalies[0]
+		if first := e.state.Seen[f.Runs[0]]; first != nil {
+			e.ends.live = slices.Contains(first.Live, f.Anomalies[0])
+		}
 		switch usual := e.state.Learned.usualRecovery(c.Scenario); {
 		case f.stuck():
 			e.ends.giveUp, e.ends.guess = usual, true

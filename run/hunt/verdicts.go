@@ -145,6 +145,10 @@ func (h *hunt) sight(n, earlier int, r *checker.Result) *sighting {
 		if causes.IsResend(past, proofOf(r, name)) {
 			seen.Resends = append(seen.Resends, name)
 		}
+		noticed := func(e history.Event) bool { return e.Error == name }
+		if past.Halted != nil || slices.ContainsFunc(past.Noticed, noticed) {
+			seen.Live = append(seen.Live, name)
+		}
 	}
 	seen.Early, seen.Old = causes.EarlyReads(past, r), causes.OldReads(past, r)
 	seen.Lagging = causes.LaggingReads(past, r)

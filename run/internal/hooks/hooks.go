@@ -23,6 +23,9 @@ type Hunt struct {
 	// Lag shortens the wait for replicas that lack writes at the end. A correct system may then be
 	// invalid, so the caller must keep neither the verdict nor the directory.
 	Lag time.Duration
+	// NoPauses is asked after Played whether the check recovery must do without pausing nodes. It may
+	// be nil.
+	NoPauses func() bool
 	// Recovered is called whenever `until: recovered` holds, with the time since the last fault.
 	Recovered func(took time.Duration)
 	// Startup is how long the last new cluster needed until it served. The run waits a multiple of it.
@@ -37,7 +40,8 @@ type Hunt struct {
 	// The end of the run may take minutes.
 	Played func()
 	// Sparing leaves room for other runs. The checks during the run take less processor time, and
-	// find anomalies later. The run ends if a node takes much of the machine's memory.
+	// find anomalies later. A command for the leader runs less often. The run ends if a node takes
+	// much of the machine's memory.
 	Sparing bool
 	// Unreported leaves out the result and the report, for a caller that judges the files again.
 	Unreported bool

@@ -60,6 +60,7 @@ type Sighting struct {
 	Early     []string          `json:"early,omitempty"`      // see EarlyReads
 	Old       []string          `json:"old,omitempty"`        // see OldReads
 	Lagging   []string          `json:"lagging,omitempty"`    // see LaggingReads
+	Live      []string          `json:"live,omitempty"`       // the anomalies that came before the check recovery
 	Has       []string          `json:"has,omitempty"`        // the traits of its scenario
 	Earlier   []int             `json:"earlier,omitempty"`    // the runs that had used its cluster
 	After     time.Duration     `json:"after"`                // the time of the hunt

@@ -16,8 +16,12 @@ const LongestFailover = 20 * time.Second
 // first. Many systems serve writes before their replicas are known, or have their first copy.
 const Settling = 15 * time.Second
 
-// MostTries limits the runs that try in vain to time a failover.
-const MostTries = 4
+// mostTries limits the runs that try in vain to time a failover.
+const mostTries = 4
+
+// AssumedFailover stands in for the time that those runs have not shown, if the system names a
+// leader. Recipes take their times from it, but no run demands it.
+const AssumedFailover = 4 * time.Second
 
 // slowFailover is the time from which the hunt asks whether its own load is to blame.
 const slowFailover = 6 * time.Second
@@ -35,7 +39,7 @@ func (e *episode) failovers() (all steps) {
 		return e.opens(kind)
 	})
 	known := e.lessons.Leader
-	if i < 0 && !known.Known && known.Tries < MostTries && e.lessons.Running[Failovers] == 0 {
+	if i < 0 && !known.Known && !known.Untimed() && e.lessons.Running[Failovers] == 0 {
 		i = 0
 	}
 	slow := known.Leads && (known.Failover == 0 || known.Failover > slowFailover)

@@ -37,8 +37,8 @@ func (e *episode) fullSpeed() steps {
 		}
 		return 4
 	}))
-	if l := e.lessons.Leader; max(l.Failover, l.AfterCut) > enoughTime/2 {
-		e.drop(failoverSetting) // or the run would end by pausing nodes, which may take many failovers
+	if e.lessons.Leader.SlowToPause() {
+		e.drop(failoverSetting) // without it, the run pauses no node
 	}
 	e.propose("workload.watchers", false)
 	e.propose("workload.keys", 2)

@@ -58,6 +58,13 @@ type Leadership struct {
 	Forwards bool `json:"forwards,omitempty"`
 }
 
+// Untimed reports whether the hunt has given up timing a failover.
+func (l Leadership) Untimed() bool { return !l.Known && l.Tries >= mostTries }
+
+// SlowToPause reports whether a run would take long if it ended by pausing nodes. Each pause may
+// cost a failover.
+func (l Leadership) SlowToPause() bool { return max(l.Failover, l.AfterCut) > enoughTime/2 }
+
 // Settle returns how long a new cluster must run before it can fail over.
 func (l Leadership) Settle() time.Duration {
 	if 0 < l.Late && l.Late < l.Waited { // else the first wait was only too short

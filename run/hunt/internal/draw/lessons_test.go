@@ -33,3 +33,22 @@ func TestLessons_DefaultWorkloadFails(t *testing.T) {
 		}
 	}
 }
+
+// If no run could time a failover, the recipes that need one still get their turn. But their runs
+// demand no limit that the hunt has only assumed.
+func TestLessons_AssumedFailover(t *testing.T) {
+	s := surveyed(t, `
+name: own
+cluster: {binary: /bin/true, ports: [client], leader: {http: GET /leader}}
+client:
+  read: {http: "GET /{{.Key}}", absent: 404}
+  write: {http: "PUT /{{.Key}}", body: "{{.Value}}", ok: 200}
+`)
+	if _, err := tryRecipe(t, s, "longer-log", Lessons{Leader: Leadership{Tries: 1}}, 1); err == nil {
+		t.Error("the recipe has a run while the hunt still times the failover")
+	}
+	one := byRecipe(t, s, "longer-log", Lessons{Leader: Leadership{Tries: mostTries}}, 1)
+	if one.Timeouts.Failover != 0 {
+		t.Errorf("the run demands a failover within %v", one.Timeouts.Failover)
+	}
+}

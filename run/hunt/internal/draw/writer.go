@@ -44,8 +44,11 @@ func (d *draft) writer() *writer {
 	if len(d.base.Nodes()) == 1 { // no other node has to notice a fault
 		w.beat = 300 * time.Millisecond
 	}
-	// Time-outs have a random part, and the election takes time too.
-	measured := (cmp.Or(d.lessons.Leader.Failover, d.base.Timeouts.Failover) * 3 / 4).Round(10 * time.Millisecond)
+	failover := cmp.Or(d.lessons.Leader.Failover, d.base.Timeouts.Failover)
+	if failover == 0 && d.Leads && d.lessons.Leader.Untimed() {
+		failover = AssumedFailover
+	}
+	measured := (failover * 3 / 4).Round(10 * time.Millisecond) // time-outs have a random part, and elections take time
 	if election := cmp.Or(d.base.ElectionTimeout(), measured); election > 0 {
 		w.election = max(min(election, 5*time.Second), d.base.Timeouts.Election, 150*time.Millisecond)
 	}
