@@ -1,6 +1,7 @@
 package targetnode
 
 import (
+	"fmt"
 	"io"
 	"regexp"
 	"testing"
@@ -19,20 +20,23 @@ func TestMetrics(t *testing.T) {
 	}
 	expect := func(m *member, patterns ...string) {
 		t.Helper()
-		resp, err := c.http.Get("http://" + m.client + "/metrics")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer resp.Body.Close()
-		text, err := io.ReadAll(resp.Body)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, p := range patterns {
-			if !regexp.MustCompile("(?m)^schism_node_" + p + "$").Match(text) {
-				t.Errorf("%s: no %s in\n%s", m.cfg.Name, p, text)
+		await(t, bound, "the metrics of "+m.cfg.Name, func() string { // a node answers before it counts the commit
+			resp, err := c.http.Get("http://" + m.client + "/metrics")
+			if err != nil {
+				t.Fatal(err)
 			}
-		}
+			defer resp.Body.Close()
+			text, err := io.ReadAll(resp.Body)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, p := range patterns {
+				if !regexp.MustCompile("(?m)^schism_node_" + p + "$").Match(text) {
+					return fmt.Sprintf("no %s in\n%s", p, text)
+				}
+			}
+			return ""
+		})
 	}
 	expect(l, `commits_total 3`, `applies_total 3`, `fsyncs_total [1-9].*`, `elections_won_total 1`, `term [1-9]`,
 		`role{role="leader"} 1`, `role{role="follower"} 0`, `commit_index 3`, `applied_index 3`,
