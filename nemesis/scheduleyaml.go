@@ -268,6 +268,9 @@ func mapping(fields []any) (*yaml.Node, error) {
 // encode returns the node of a value. Node.Encode prints the value and parses it again. For steps,
 // it would do so at each level of their nesting.
 func encode(value any) (*yaml.Node, error) {
+	if text, plain := value.(string); plain {
+		return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text}, nil
+	}
 	steps, nested := value.([]Step)
 	n := &yaml.Node{Kind: yaml.SequenceNode}
 	if !nested {

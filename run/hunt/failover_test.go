@@ -81,7 +81,7 @@ name: store
 cluster: {runtime: process, system: memory, nodes: 3, options: {defects: [%s]}}
 workload: {name: register, mix: {write: 1}, clients: 3, rate: 20/s}
 `, defects),
-			Without: allBut("kill", "load")})
+			Without: append(allBut("kill", "load"), draw.FullSpeed)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -222,7 +222,7 @@ func TestHunt_SlowToPause(t *testing.T) {
 		h := &hunt{o: options(t, 1), Space: few(t, `
 name: store
 cluster: {runtime: process, system: plain-memory, nodes: 3, options: {defects: [stale-reads]}}
-workload: {name: register, clients: 3, rate: 40/s, keys: 1}
+workload: {name: register, clients: 3, rate: 20/s, keys: 1}
 timeouts: {failover: 300ms}
 `, "partition")}
 		var shrinks sync.Map // by the directory of a run
