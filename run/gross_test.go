@@ -32,7 +32,7 @@ append         linearizable                      . x x x x x x x x x x x x x x x
 append         final-reads                       . f x x x x x x x x x x f x x f x
 append         sessions                          . s x x x x x x x x x x x x x x x
 append         staleness                         . s x x x x x x x x x x x x x x x
-broker         delivery                          . . x x x b x x x b ? ? b x x x x
+broker         delivery                          . . x x x b x x x b x ? b x x x x
 counter        linearizable                      . x x x x x x x x x x x x x x x x
 counter        eventual                          . s x x x x x x x x x x x x x x x
 delete         linearizable                      . x x x x x x x x x x x x x x x x

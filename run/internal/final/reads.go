@@ -32,13 +32,15 @@ func (r *Reader) finalReads(
 	defer l.clients.close()
 	pending.Next(ctx, "the final reads")
 	counts.Keys = len(r.Keys)
-	if counts.Read, missing, err = l.readKeys(ctx, r.Keys); err != nil || missing != "" || ctx.Err() != nil {
+	if counts.Read, missing, err = l.readKeys(ctx, r.Keys); err != nil || ctx.Err() != nil {
 		return counts, missing, err // after an interrupt, another incident says why
+	} else if missing != "" {
+		return counts, missing, l.drainOthers(ctx)
 	}
 	if err = l.rejoin(ctx); err != nil {
 		return counts, "", err
 	}
-	lacking, missing, err := l.await(ctx)
+	lacking, missing, err := l.await(ctx, r.Keys)
 	if err != nil || missing != "" || ctx.Err() != nil {
 		counts.Read -= len(lacking)
 		return counts, missing, err

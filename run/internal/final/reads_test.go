@@ -116,6 +116,37 @@ func TestFinalReads_QueuesInTurn(t *testing.T) {
 	})
 }
 
+// stuckQueue is a driver whose queue x never answers. It notes the final reads of the other queues,
+// which are empty.
+type stuckQueue struct{ final []string }
+
+func (*stuckQueue) Close() {}
+func (q *stuckQueue) Do(_ context.Context, op workload.Op) workload.Answer {
+	if op.Key == "x" {
+		return workload.Answer{Kind: history.Fail, Error: "no leader"}
+	} else if op.Name == history.Final {
+		q.final = append(q.final, op.Key)
+	}
+	return workload.Answer{Kind: history.OK, Value: history.Nil}
+}
+
+// A queue that cannot be read does not hide the loss of another one, which gets its usual time.
+func TestFinalReads_StuckQueue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const limit = 30 * time.Second
+		driver, began := new(stuckQueue), time.Now()
+		r := readerOf("broker", func(string) workload.Client { return driver }, limit, "x", "y", "z")
+		r.Generator = workload.NewBroker(workload.Options{Keys: 3})
+		r.Generator.Done(workload.Op{F: history.Enqueue, Key: "y", Value: history.Int(1)}, workload.Answer{Kind: history.OK})
+		_, missing, err := r.finalReads(t.Context(), 1,
+			func(context.Context) ([]string, error) { return []string{"n1"}, nil })
+		if err != nil || missing == "" || r.Unread != "x" || !slices.Equal(driver.final, []string{"y"}) ||
+			time.Since(began) < 2*limit {
+			t.Errorf("final reads of %q after %v, missing %q, error %v", driver.final, time.Since(began), missing, err)
+		}
+	})
+}
+
 // mute is a driver whose clients of n2 get no answer for a while, or for ever if wakes is 0.
 type mute struct {
 	wakes int // the attempt at n2 that is answered first

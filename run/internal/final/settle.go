@@ -15,10 +15,10 @@ import (
 	"schism/workload"
 )
 
-// await reads the keys in turn that still lack something, until nothing new has come for long. It
-// returns these keys: what they lack is lost, which the checker proves.
-func (l *keyReader) await(ctx context.Context) (lacking []string, missing string, err error) {
-	lacking = slices.DeleteFunc(slices.Clone(l.Keys), l.whole)
+// await reads those of some keys in turn that still lack something, until nothing new has come for
+// long. It returns these keys: what they lack is lost, which the checker proves.
+func (l *keyReader) await(ctx context.Context, keys []string) (lacking []string, missing string, err error) {
+	lacking = slices.DeleteFunc(slices.Clone(keys), l.whole)
 	for news := time.Now(); len(lacking) > 0 && wait.For(ctx, max(finalPoll, time.Since(news)/8)); {
 		patience := l.Limit
 		if !slices.ContainsFunc(lacking, l.undelivered) { // a replica may wait for a time-out before it connects again
@@ -41,6 +41,28 @@ func (l *keyReader) await(ctx context.Context) (lacking []string, missing string
 		}
 	}
 	return lacking, "", nil
+}
+
+// drainOthers goes on with the other queues of a broker after Unread, which must not hide their
+// losses. A queue that cannot be emptied either costs only one more attempt.
+func (l *keyReader) drainOthers(ctx context.Context) error {
+	var emptied []string
+	for _, key := range l.Keys {
+		if !l.Kind.Drains || key == l.Unread || !l.undelivered(key) {
+			continue
+		}
+		if missing, err := l.readKey(ctx, key); err != nil {
+			return err
+		} else if missing == "" {
+			emptied = append(emptied, key)
+		}
+	}
+	lacking, missing, err := l.await(ctx, emptied)
+	l.final = true
+	for i := 0; i < len(lacking) && missing == "" && err == nil; i++ {
+		missing, err = l.read(ctx, lacking[i])
+	}
+	return err
 }
 
 // mayLag reports whether the system may answer reads with old values for a while.
