@@ -176,6 +176,18 @@ func TestLeadership_Settle(t *testing.T) {
 	}
 }
 
+// A failover that takes 15 s once may take over 20 s another time, on a cluster of any age.
+func TestLeadership_FailoversVary(t *testing.T) {
+	for second, want := range map[time.Duration]time.Duration{15 * time.Second: 0, 5 * time.Second: draw.Settling} {
+		var l leadership
+		l.learn(struckRun("kill", draw.LongestFailover), false)
+		l.learn(struckRun("kill", second, writeAt(second)), false)
+		if got := draw.Leadership(l).Settle(); got != want {
+			t.Errorf("after a failover of %v, new clusters settle for %v, want %v", second, got, want)
+		}
+	}
+}
+
 // A system has a leader if a cut stops its writes, even if a kill does not.
 func TestLeadership_InstantFailover(t *testing.T) {
 	const instant, slow = 50 * time.Millisecond, 10 * time.Second

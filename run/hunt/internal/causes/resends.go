@@ -13,7 +13,7 @@ import (
 
 // IsResend reports whether an anomaly comes from a write that hung, and that its client sent only
 // once. A quick write that takes effect twice has another cause, such as a log that is replayed.
-// But a write is only a suspect while it is open, which is too early for a replay.
+// But it is too early for a replay while the write is still open, as a mere suspect always is.
 func IsResend(h *history.History, a *checker.Anomaly) bool {
 	const hung = 500 * time.Millisecond
 	if a == nil {
@@ -27,8 +27,11 @@ func IsResend(h *history.History, a *checker.Anomaly) bool {
 		return false
 	}
 	o := h.Operation(calls[0])
-	return o != nil && !history.TraitsOf(o.F).Shows && o.Attempts() <= 1 &&
-		(o.Outcome == history.Info || o.ReturnTime-o.CallTime >= hung || a.Name == checker.NonLinearizable)
+	if o == nil || history.TraitsOf(o.F).Shows || o.Attempts() > 1 {
+		return false
+	}
+	open := o.Outcome == history.Info || a.Focus < o.Return || a.Name == checker.NonLinearizable
+	return open || o.ReturnTime-o.CallTime >= hung
 }
 
 // SameResend reports whether an anomaly of a run and the first one of a finding both come from a

@@ -24,6 +24,7 @@ func TestIsResend(t *testing.T) {
 		"only a suspect":     {perhaps, op{F: history.Write, Outcome: history.Info}, true},
 		"a quick suspect":    {perhaps, op{F: history.Write, Outcome: history.OK}, true},
 		"a quick answer":     {twice, op{F: history.Append, Outcome: history.OK}, false},
+		"before its answer":  {twice, op{F: history.Write, Outcome: history.OK, Return: read + 1}, true},
 		"another anomaly":    {stale, op{F: history.Write, Outcome: history.Info}, false},
 		"a second dequeue":   {twice, op{F: history.Dequeue, Outcome: history.OK, ReturnTime: time.Second}, false},
 		"the client retries": {twice, op{F: history.Append, Outcome: history.Info, Rare: &history.Rare{Attempts: 2}}, false},

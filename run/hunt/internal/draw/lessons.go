@@ -67,7 +67,7 @@ func (l Leadership) SlowToPause() bool { return max(l.Failover, l.AfterCut) > en
 
 // Settle returns how long a new cluster must run before it can fail over.
 func (l Leadership) Settle() time.Duration {
-	if 0 < l.Late && l.Late < l.Waited { // else the first wait was only too short
+	if 0 < l.Late && l.Late*3/2 < l.Waited { // else the first wait may have been too short: failovers vary
 		return Settling
 	}
 	return 0
