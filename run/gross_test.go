@@ -320,3 +320,14 @@ func TestRun_StatesWithoutService(t *testing.T) {
 		t.Errorf("%v with %v: %q", r.Verdict, r.Found(), r.Why)
 	}
 }
+
+// An incident does not hide the loss of a broker whose clients have waited for the messages.
+func TestRun_BrokerLossAfterIncident(t *testing.T) {
+	f := grossFailure{memory.ForgetsAll, true}
+	s := grossRow{"broker", "delivery"}.scenario(t, f)
+	_, h := f.run(t, s, 0)
+	h.FinalLooks, h.Incidents = nil, []string{"n1 exited"} // a system that shows its state has no such looks
+	if r := judge.Judge(t.Context(), h, s.Plan()); !found(r, checker.LostWrite) {
+		t.Errorf("%v with %v: %q", r.Verdict, r.Found(), r.Why)
+	}
+}

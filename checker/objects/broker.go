@@ -121,6 +121,9 @@ func emptied(k *key) int32 {
 // troubled reports whether a run may have ended before its clients had waited for the missing
 // messages. Then only the dequeues that follow this wait prove a loss.
 func troubled(h *history.History) bool {
+	if h.FinalLooks != nil {
+		return h.FinalLooks.Read < h.FinalLooks.Keys
+	}
 	return h.Interrupted != "" || h.Torn != "" || len(h.Incidents)+len(h.NotBack)+len(h.NotRecovered) > 0
 }
 

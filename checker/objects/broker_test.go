@@ -205,6 +205,7 @@ func TestBroker_NoFinalRead(t *testing.T) {
 		"interrupted": {Interrupted: "after 1 s of 4 s"},
 		"torn":        {Torn: "the last line is incomplete"},
 		"unread":      {Incidents: []string{"the final read of y did not end"}},
+		"not read":    {FinalLooks: &history.Looks{Keys: 2, Read: 1}},
 		"down":        {NotBack: []history.Exit{{Node: "n1"}}},
 		"stuck":       {NotRecovered: []history.Exit{{Node: "n1"}}},
 	} {
@@ -217,6 +218,10 @@ func TestBroker_NoFinalRead(t *testing.T) {
 		h.Operations[1].Rare = &history.Rare{Name: history.Final}
 		if check := (Broker{}).Check(t.Context(), &h); check.Verdict != checker.Invalid {
 			t.Errorf("%s, with a final read: %v, want invalid", name, check.Verdict)
+		}
+		h.Operations[1].Rare, h.FinalLooks = nil, &history.Looks{Keys: 2, Read: 2}
+		if check := (Broker{}).Check(t.Context(), &h); check.Verdict != checker.Invalid {
+			t.Errorf("%s, after all keys were read: %v, want invalid", name, check.Verdict)
 		}
 	}
 }

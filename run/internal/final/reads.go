@@ -48,8 +48,6 @@ func (r *Reader) finalReads(
 	_, consumes := r.Generator.(workload.Consumer)
 	if consumes || r.Eventual {
 		lacking = r.Keys
-	} else if r.Kind.Drains {
-		lacking = nil // its last read has found the queue empty
 	}
 	l.final = true
 	if _, missing, err = l.readKeys(ctx, lacking); err != nil || missing != "" {
