@@ -10,6 +10,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/templates"
+	"schism/internal/lazy"
 )
 
 // FindNode returns the node that the node n means by a text: a name, an address, a URL, a host, or
@@ -75,9 +76,14 @@ func addressesOf(node cluster.View, views []cluster.View, c cluster.Cluster) (al
 // local stands for all spellings of this machine. Only the port says which node is meant then.
 const local = "127.0.0.1"
 
+// withSuffix matches an address that goes on with the number of a replica, a role or another port.
+var withSuffix = lazy.Regexp(`^([^:/]+:\d+)[:/]`)
+
 func hostAndPort(text string) (host, port string) {
 	if u, err := url.Parse(text); err == nil && u.Host != "" {
 		text = u.Host
+	} else if parts := withSuffix().FindStringSubmatch(text); parts != nil {
+		text = parts[1]
 	}
 	host, port, err := net.SplitHostPort(text)
 	if err != nil {

@@ -46,6 +46,9 @@ func TestLeader(t *testing.T) {
 	for _, c := range []struct{ fields, answer, want string }{
 		{``, "n2\n", "n2."},
 		{``, `"10.0.0.2:8300"`, "n2."},
+		{``, "10.0.0.2:8300:0", "n2."},
+		{``, "10.0.0.2:8300:3888:participant", "n2."},
+		{``, "10.0.0.2:8300/0", "n2."},
 		{``, "10.0.0.9:7000", "GET /: 10.0.0.9:7000 is not a node"},
 		{``, "", "GET /: 503"},
 		{`value: .leader`, `{"leader":"http://10.0.0.2:7000"}`, "n2."},
