@@ -82,10 +82,21 @@ const afterCause = 2 << 10
 // uncaught matches the exception that has ended a Java program. Other threads may log after it.
 var uncaught = lazy.Regexp(`(?m)^Exception in thread "main" (.*)$`)
 
-// farewell matches errors in a row, and a last line that only announces the end. The first error
-// mostly causes the others.
-var farewell = lazy.Regexp(`(?m)^(.*\b(?:ERROR|FATAL|PANIC)\b.*)\n(?:.*\b(?:ERROR|FATAL|PANIC)\b.*\n)*` +
-	`(?:.*[]:] +)?(?i:aborting|exiting|terminating|shutting down)\W*\z`)
+// anError is a line that names its level, or has it as the first letter, as glog does.
+const anError = `(?:.*\b(?:ERROR|FATAL|PANIC)\b|E\d{4,8} ).*`
+
+// errorsInRow captures the first of some errors, which mostly causes the others.
+const errorsInRow = `(?m)^(` + anError + `)\n(?:` + anError + `\n)*`
+
+// farewell matches them with a last line that only announces the end.
+var farewell = lazy.Regexp(errorsInRow + `(?:.*[]:] +)?(?i:aborting|exiting|terminating|shutting down)\W*\z`)
+
+// failedStart matches them at the end of a log. Each layer of a program that cannot start logs its
+// own error, and the last one is the same for all causes. This counts within shortStart bytes: a
+// node that has served may have logged errors about its peers before.
+var failedStart = lazy.Regexp(errorsInRow + `(` + anError + `)\s*\z`)
+
+const shortStart = 16 << 10
 
 // aboveUsage matches the error of a Go program with cobra, which prints its usage after any error.
 // Other goroutines may log in between.
@@ -134,6 +145,11 @@ func bestLine(text []byte) string {
 	}
 	if lines := farewell().FindSubmatch(text[max(0, len(text)-afterCause):]); lines != nil {
 		return string(lines[1])
+	}
+	if len(text) <= shortStart {
+		if lines := failedStart().FindSubmatch(text); lines != nil {
+			return string(lines[2]) + logline.After + string(lines[1])
+		}
 	}
 	if line := aboveUsage().FindSubmatch(text[max(0, len(text)-afterDenial):]); line != nil {
 		return string(line[1])

@@ -29,7 +29,12 @@ func TestLastWords(t *testing.T) {
 		"a child was terminated by signal 6\nbye\n":                            "bye",
 
 		"[ERROR] old\n[Note] up\n[ERROR] bad page\n[ERROR] no engine\n[ERROR] Aborting\n": "[ERROR] bad page",
-		"[ERROR] old\n[ERROR] no space, aborting\n":                                       "[ERROR] no space, aborting",
+
+		"[ERROR] old\n[ERROR] no space, aborting\n": "[ERROR] no space, aborting; after: [ERROR] old",
+
+		"I0102 load\nE0102 a gap\nE0102 no log\nE0102 no start\n": "E0102 no start; after: E0102 a gap",
+		"ERROR old\nINFO load\nERROR no start\n":                  "ERROR no start",
+		details + "ERROR no peer\nFATAL a gap\n":                  "FATAL a gap",
 
 		"  File \"a\", line 1, in run\n    put()\n  File \"a\", line 7, in put\n    assert n\n           ^\n" +
 			"AssertionError\n": "AssertionError in put: assert n",

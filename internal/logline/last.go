@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// After stands between the last error of a program and the first one, which has led to it.
+const After = "; after: "
+
 // Last returns the last line of a text that is not empty, without colours.
 func Last(text string) string {
 	text = strings.TrimSpace(WithoutColours(text))

@@ -72,10 +72,11 @@ func (s *State) stuckLike(f *Finding) *Finding {
 }
 
 // sameReason reports whether a run shows the anomaly of a finding for the same reason, whatever its
-// faults are: both have a resend, or a crash with one error.
+// other faults are: both have a resend, or a crash with one error.
 func (s *State) sameReason(f *Finding, n int) bool {
 	ours, seen := f.asCause(), (*causes.Sighting)(s.Seen[n])
-	return s.causes().SameResend(ours, f.Anomalies[0], seen) || ours.SameError(f.Anomalies[0], seen.LastWords)
+	return s.causes().SameResend(ours, f.Anomalies[0], seen) ||
+		ours.SameError(f.Anomalies[0], seen.LastWords) && !ours.NeedsOtherDamage(seen.Until(f.Anomalies[0]))
 }
 
 func (s *sighting) until(anomaly string) []string { return (*causes.Sighting)(s).Until(anomaly) }

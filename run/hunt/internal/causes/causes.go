@@ -15,7 +15,8 @@
 //     has its own code for saving it.
 //   - A finding that loses writes through its disk also explains the Consequences of that loss.
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
-//     values. Another error is another cause, and the same error is the same cause.
+//     values. Another error is another cause, and the same error is the same cause, unless only one
+//     of the two needs a power loss or a disk error: an error does not say what has damaged a file.
 //   - A finding that needs no fault explains either crashes and outages, or wrong answers.
 //   - If the system has sent a write again, and it took effect twice, the faults do not matter.
 //   - If clients have only seen unanswered writes that vanish, the name of the anomaly and the
@@ -115,7 +116,7 @@ type Findings struct {
 func (f Finding) Explains(anomaly string, lastWords, has []string) bool {
 	ours := !f.known() && !f.Examined || slices.Contains(f.shows(), anomaly)
 	if same, sure := SameCrash(f.LastWords, lastWords); sure && ours && anomaly == checker.CrashedNode {
-		return same
+		return same && !f.NeedsOtherDamage(has)
 	}
 	switch {
 	case f.known():
@@ -144,6 +145,12 @@ func (f Finding) Fits(has []string) bool {
 func (f Finding) SameError(anomaly string, lastWords []string) bool {
 	same, sure := SameCrash(f.LastWords, lastWords)
 	return same && sure && anomaly == checker.CrashedNode
+}
+
+// NeedsOtherDamage reports whether the finding needs a fault that damages data, and a run lacks it.
+func (f Finding) NeedsOtherDamage(has []string) bool {
+	needed := damage(f.Needs)
+	return f.known() && len(needed) > 0 && !Overlap(needed, has)
 }
 
 // ofFeature reports whether the finding needs clients that do something special, and a run has such
@@ -203,8 +210,10 @@ func (fs Findings) mayHide(f Finding, anomaly string, in *Sighting) bool {
 	}
 	harsher := func(milder string) bool { return !Subset(beyond(milder, has), tried) }
 	switch {
-	case !f.known() || f.SameError(anomaly, in.LastWords) || fs.stuckAlike(f, anomaly, in) || f.ofFeature(has):
+	case !f.known() || fs.stuckAlike(f, anomaly, in) || f.ofFeature(has):
 		return false
+	case f.SameError(anomaly, in.LastWords):
+		return !Subset(f.Needs, has) && !Subset(damage(has), tried)
 	case len(OfFaults(f.Needs)) == 0:
 		return len(OfFaults(has)) > 0 && len(OfFaults(tried)) == 0 || slices.ContainsFunc(has, harsher)
 	}
@@ -243,7 +252,8 @@ func (fs Findings) Same(i int, has []string) int {
 		}
 		explained := func(anomaly string) bool { return other.Explains(anomaly, f.LastWords, has) }
 		sameFaults := Subset(OfFaults(has), other.Needs)
-		decided := other.ofFeature(has) || other.SameError(f.Anomalies[0], f.LastWords)
+		decided := other.ofFeature(has) || other.SameError(f.Anomalies[0], f.LastWords) &&
+			(Subset(other.Needs, has) || Subset(damage(has), other.Needs))
 		if (sameFaults || decided) && explained(f.Anomalies[0]) ||
 			sameFaults && len(other.Needs) > 0 && slices.ContainsFunc(f.typical(), explained) {
 			return k
@@ -401,7 +411,7 @@ func Consequences(anomalies, needs []string) (all []string) {
 	if !slices.Contains(anomalies, checker.LostWrite) {
 		return nil
 	}
-	if len(beyond("kill", needs)) > 0 {
+	if len(damage(needs)) > 0 {
 		all = []string{checker.StuckFollower}
 	}
 	return append(all, checker.StaleRead, checker.SkippedRecord, checker.Reordered, checker.OutOfOrder,

@@ -34,7 +34,7 @@ func LastWords(r *checker.Result) (all []string) {
 	return all
 }
 
-// in marks the function of a runtime error in a reason.
+// in marks the function of a runtime error in a reason, or the error that has led to it.
 const in = "@"
 
 // crashReasons returns the beginning of each node's last words, without numbers, paths and values.
@@ -42,9 +42,10 @@ const in = "@"
 func crashReasons(lastWords []string) (reasons []string) {
 	const enough = 12
 	for _, line := range lastWords {
+		_, first, _ := strings.Cut(line, logline.After)
 		line, _, _ = strings.Cut(line, "; ")
 		line, function := logline.CutPlace(line)
-		words := plainWord().FindAllString(values().ReplaceAllString(line, " "), -1)
+		words := wordsOf(line)
 		if logline.NamesFunction(line) {
 			reasons = append(reasons, line)
 		} else if logline.Abort(line) != "" { // it may begin with the long signature of a function
@@ -56,11 +57,17 @@ func crashReasons(lastWords []string) (reasons []string) {
 			}
 			if function != "" {
 				words = append(words, in+function)
+			} else if cause := wordsOf(first); cause != nil {
+				words = append(words, in+strings.Join(cause[:min(len(cause), enough)], " "))
 			}
 			reasons = append(reasons, strings.Join(words, " "))
 		}
 	}
 	return reasons
+}
+
+func wordsOf(line string) []string {
+	return plainWord().FindAllString(values().ReplaceAllString(line, " "), -1)
 }
 
 // NameAnError reports whether last words say why a node crashed.
@@ -106,6 +113,9 @@ func ErrorPatterns(lastWords []string) (patterns []string) {
 // errorPattern keeps the code and the function of an error, and ends where its words do.
 func errorPattern(words string) (pattern string) {
 	const end = "(;|$)"
+	if last, first, ok := strings.Cut(words, logline.After); ok {
+		return strings.TrimSuffix(errorPattern(last), end) + ".*" + logline.After + ".*" + errorPattern(first)
+	}
 	kindOf := func(text string) string { return logline.Kind(values().ReplaceAllString(text, logline.Wildcard)) }
 	line, _, _ := strings.Cut(words, "; ")
 	if logline.NamesFunction(line) {

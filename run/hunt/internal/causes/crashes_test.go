@@ -31,6 +31,10 @@ func TestExplains_Crash(t *testing.T) {
 		{"panic: no log\npanic: no lock", "panic: no lock", "partition", true},
 		{"AssertionError in put: assert term", "AssertionError in put: assert index", "kill", false},
 		{"AssertionError", "AssertionError in put: assert index", "kill", true},
+		{"ERROR no start; after: ERROR a gap at 7", "ERROR no start; after: ERROR a gap at 9", "partition", true},
+		{"ERROR no start; after: ERROR a gap at 7", "ERROR no start; after: ERROR no lock", "kill", false},
+		{"ERROR no start", "ERROR no start; after: ERROR a gap at 7", "kill", true},
+		{"ERROR no start", "ERROR no start; after: ERROR a gap at 7", "partition", false},
 		{nilMap, nilMap, "kill", true},
 		{nilMap, nilMap, "partition", false},
 		{nilMap + ", in db.Put", nilMap + ", in db.Put", "partition", true},
@@ -44,6 +48,33 @@ func TestExplains_Crash(t *testing.T) {
 		f := &Finding{Anomalies: own, LastWords: crash(c.known), Shows: own, Needs: []string{"kill"}, Stage: 1}
 		if f.Explains(checker.CrashedNode, crash(c.now), []string{c.has}) != c.want {
 			t.Errorf("not as expected: %+v", c)
+		}
+	}
+}
+
+// A kill between two calls and a missing fsync may leave the same damage, and so the same error.
+func TestCause_SameErrorOtherDamage(t *testing.T) {
+	own, words := []string{checker.CrashedNode}, []string{"fatal: the log has a gap"}
+	effects := func(kinds string) []string { return Effects(strings.Fields(kinds)...) }
+	for _, c := range []struct {
+		needs, shrunk, run string
+		explains, merges   bool // merges: if the run needs all its faults
+	}{
+		{"power-loss", "power-loss", "torn-power-loss delay", true, true},
+		{"power-loss", "power-loss", "kill partition", false, false},
+		{"power-loss", "power-loss", "disk-error kill", false, false},
+		{"kill partition", "kill partition", "kill replace", true, true},
+		{"kill partition", "kill partition", "power-loss", false, false},
+		{"kill partition", "power-loss partition", "power-loss", true, false},
+		{"kill partition", "kill partition", "power-loss partition", true, true},
+	} {
+		known := Finding{Anomalies: own, Shows: own, LastWords: words, Needs: effects(c.needs), Runs: []int{1}, Stage: 1}
+		fs := Findings{All: []Finding{known},
+			Seen: func(int) *Sighting { return &Sighting{Has: effects(c.shrunk), Fixed: true} }}
+		explains := fs.Cause(own[0], &Sighting{Anomalies: own, LastWords: words, Has: effects(c.run)}) == 0
+		fs.All = append(fs.All, Finding{Anomalies: own, Shows: own, LastWords: words})
+		if merges := fs.Same(1, effects(c.run)) == 0; explains != c.explains || merges != c.merges {
+			t.Errorf("%+v: the finding explains the run: %t; it takes the run's finding: %t", c, explains, merges)
 		}
 	}
 }
@@ -96,6 +127,8 @@ func TestErrorPatterns(t *testing.T) {
 		{"fatal: error 5 in the index", "fatal: error 5 in the index"},
 		{"fatal: no peer", "fatal: no peer; see the log"},
 		{"fatal: no peer has the entry", "fatal: no peer has the entry"},
+		{"ERROR cannot start 1; after: ERROR a gap at 7", "ERROR cannot start 2; after: ERROR a gap at 9"},
+		{"ERROR cannot start 1; after: ERROR the lock is held", "ERROR cannot start 1; after: ERROR the lock is held"},
 		{null + ", in kv.(*Client).Set", null + ", in kv.(*Client).Set"},
 		{null + ", in kv.(*Client).SetAll", null + ", in kv.(*Client).SetAll"},
 		{logline.Segfault + " in log_get", logline.Segfault + " in log_get"},

@@ -124,6 +124,9 @@ func Strongest(traits []string) []string {
 	return slices.DeleteFunc(slices.Clone(faults), func(milder string) bool { return len(beyond(milder, faults)) > 0 })
 }
 
+// damage returns the traits that drop or damage the data of a node.
+func damage(traits []string) []string { return beyond("kill", traits) }
+
 // beyond returns the traits that stop a node as a milder fault does, and also drop some of its
 // data, or that damage its data before that fault. They have bugs of their own, which those of the
 // milder fault must not hide.
