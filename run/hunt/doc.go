@@ -92,7 +92,7 @@
 // rare. It examines one finding, and one more for every two of its jobs, besides those that wait
 // for such a proof. It takes the findings that it can finish soonest, and changes to one that is
 // twice as quick. If the jobs become fewer, the slowest findings wait. A repetition with an anomaly
-// that no finding has becomes a run of the search.
+// that no finding has, or with a loss that none explains, becomes a run of the search.
 //
 // Up to two of three runs of the search leave out a fault that a finding needs, so that other
 // causes can show. Until the finding is shrunk, that is a fault which all its runs have.

@@ -219,7 +219,7 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
 	case t.add(one.result, e.state.news(one.result)):
 		t.longest, t.early = max(t.longest, one.took), early
-		if stored, err := shrink.Load(history.RunDir(one.dir)); err == nil {
+		if stored, err := shrink.Load(history.RunDir(one.dir), one.result); err == nil {
 			t.calm = max(t.calm, stored.LongestCalm(proofOf(one.result, t.wanted)))
 		}
 		if t.dir == "" {
@@ -236,7 +236,7 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	if t.found == old.found && f.Share == 0 {
 		e.locked(func() { f.Missed++ })
 	}
-	if !hasty && e.surprises(one.result) || e.firstStuck(one) {
+	if !hasty && e.surprises(f, one.result) || e.firstStuck(one) {
 		return e.addRun(one.dir, one.result)
 	}
 	return os.RemoveAll(one.dir)

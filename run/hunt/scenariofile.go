@@ -93,13 +93,14 @@ func comment(text string) string {
 // scenarioOf returns the scenario of a run, with the faults that can have caused an anomaly.
 func (fs findings) scenarioOf(n int, anomaly string) (*shrink.Candidate, error) {
 	dir := history.RunDir(fs.runDir(n))
-	stored, err := shrink.Load(dir)
+	var proof *checker.Anomaly
+	r, err := run.LoadResult(dir)
+	if err == nil {
+		proof = proofOf(r, anomaly)
+	}
+	stored, err := shrink.Load(dir, r)
 	if err != nil {
 		return nil, err
-	}
-	var proof *checker.Anomaly
-	if r, err := run.LoadResult(dir); err == nil {
-		proof = proofOf(r, anomaly)
 	}
 	// If a system does not say who leads, its roles often go with the names of its nodes.
 	return stored.Struck(proof, !fs.Leads)
@@ -116,7 +117,7 @@ func proofOf(r *checker.Result, anomaly string) *checker.Anomaly {
 // addTraits notes what a run had, as a whole and up to each of its anomalies, and how soon it had
 // shown those. If it cannot be read, no finding with needs explains it.
 func (fs findings) addTraits(seen *sighting, n int, r *checker.Result) {
-	stored, err := shrink.Load(history.RunDir(fs.runDir(n)))
+	stored, err := shrink.Load(history.RunDir(fs.runDir(n)), r)
 	if err != nil {
 		return
 	}

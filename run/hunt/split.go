@@ -132,12 +132,18 @@ func (e *examiner) keep(t tally) error {
 	return e.addRun(t.dir, t.last)
 }
 
-// surprises reports whether a repetition has an anomaly that is unlike those of all findings. Up to
-// half of all runs are repetitions, and they strike where the system is weak.
-func (e *examiner) surprises(r *checker.Result) (yes bool) {
+// surprises reports whether a repetition has an anomaly that is unlike those of all findings, or a
+// loss that none explains with these faults. Up to half of all runs are repetitions, and they
+// strike where the system is weak.
+func (e *examiner) surprises(f *Finding, r *checker.Result) (yes bool) {
+	if r == nil {
+		return false
+	}
 	e.locked(func() {
-		yes = r != nil && slices.ContainsFunc(e.state.news(r), func(anomaly string) bool {
-			return e.state.causes().Unlike(anomaly, causes.LastWords(r))
+		seen := &sighting{Anomalies: e.state.news(r), Has: f.Has}
+		yes = slices.ContainsFunc(seen.Anomalies, func(anomaly string) bool {
+			return e.state.causes().Unlike(anomaly, causes.LastWords(r)) ||
+				anomaly == checker.LostWrite && e.state.cause(anomaly, seen) == nil
 		})
 	})
 	return yes

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"schism/checker"
@@ -257,6 +258,28 @@ func TestExamine_Surprise(t *testing.T) {
 		if all := h.state.Findings; len(all) != want || all[want-1].Control == "" {
 			t.Errorf("with a %s, the findings are %v; want %d with a control", anomaly, described(h.state), want)
 		}
+	}
+}
+
+// A repetition loses writes without the faults of the loss that the hunt knows.
+func TestExamine_SurprisingLoss(t *testing.T) {
+	var runs atomic.Int32
+	h := seenIn(t, buggy(on(checker.LostWrite, "kill"), func(_ *scenario.Scenario, kind, _ string) string {
+		if kind != "pause" {
+			return ""
+		} else if runs.Add(1) == 1 {
+			return checker.Reordered
+		}
+		return checker.LostWrite
+	}), "{kill: n2, for: 1s}", "{pause: n1, for: 1s}")
+	if err := h.examiner.examineAll(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	ofPause := func(f *Finding) bool {
+		return f.Anomalies[0] == checker.LostWrite && slices.Equal(f.Needs, []string{"partition"}) && f.Control != ""
+	}
+	if !slices.ContainsFunc(h.state.Findings, ofPause) {
+		t.Errorf("the findings are %v; want a loss after a pause, with a control", described(h.state))
 	}
 }
 

@@ -134,6 +134,31 @@ nemesis:
 	}
 }
 
+// A fault may strike some time after its moment. The anomaly then needs the wait for both.
+func TestFewerFaults_LaterThanMoment(t *testing.T) {
+	now := read(t, `
+name: found
+workload: {duration: 1m}
+nemesis:
+  - sequence:
+      - {pause: n2, for: 1s}
+      - {until: written, within: 1s}
+      - {until: {log: up}, within: 1s}
+      - {wait: 1s}
+      - {kill: n1, for: 1s}
+`)
+	for c := range now.Without([]string{"partition"}) {
+		var left []string
+		c.Scenario.Nemesis.Each(func(step *nemesis.Step) { left = append(left, step.String()) })
+		const want = "until: written, within 1s; until: {log: up}, within 1s; wait 1s; kill: n1, for 1s"
+		if got := strings.Join(left, "; "); got != want {
+			t.Errorf("the steps are %s", got)
+		}
+		return
+	}
+	t.Error("the pause cannot be removed")
+}
+
 // A control tests the same program with the same client, and both files run in any folder.
 func TestControls_SameProgram(t *testing.T) {
 	dir := t.TempDir()

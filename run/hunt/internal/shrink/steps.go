@@ -191,12 +191,15 @@ func firstWaits(steps []nemesis.Step) []nemesis.Step {
 	return steps[:max(0, slices.IndexFunc(steps, func(step nemesis.Step) bool { return !isPlainWait(step) }))]
 }
 
-// dropIdleMoments removes the waits for moments at which no fault strikes any more.
+// dropIdleMoments removes the waits for moments at which no fault strikes any more, at once or a
+// fixed time later.
 func (d *draft) dropIdleMoments(list *[]nemesis.Step) {
+	strikes := false
 	for i, step := range slices.Backward(*list) {
-		if isMoment(step) && (i+1 == len(*list) || !hasFault((*list)[i+1])) {
+		if isMoment(step) && !strikes {
 			d.forgetMoment(place{list, i})
 		}
+		strikes = hasFault(step) || strikes && isWait(step) && step.Until == nemesis.Condition{}
 	}
 	for i := range *list {
 		d.dropIdleMoments(&(*list)[i].Meanwhile)

@@ -13,6 +13,7 @@ import (
 	"schism/history"
 	"schism/internal/logline"
 	"schism/nemesis"
+	"schism/run/hunt/internal/causes"
 	"schism/scenario"
 )
 
@@ -20,10 +21,15 @@ import (
 type Run struct {
 	text []byte // of its scenario
 	past *history.History
+	// found has the anomalies of its result. It is nil without one.
+	found []string
 }
 
-// Load reads the run in a directory.
-func Load(dir history.RunDir) (r Run, err error) {
+// Load reads the run in a directory. Its result may be nil.
+func Load(dir history.RunDir, result *checker.Result) (r Run, err error) {
+	if result != nil {
+		r.found = result.Found()
+	}
 	if r.text, err = os.ReadFile(dir.Scenario()); err == nil {
 		r.past, err = history.Load(dir.History())
 	}
@@ -55,7 +61,7 @@ func (r Run) struck(proof *checker.Anomaly, byName bool) (s *scenario.Scenario, 
 	if err != nil {
 		return nil, "", err
 	}
-	suspect = suspectOf(d.before, r.past, proof)
+	suspect = r.suspectOf(d.before, proof)
 	if len(d.schedule) > 0 {
 		d.keepStruck(r.past, r.ProvedAt(proof), byName)
 	}
@@ -68,11 +74,11 @@ func (r Run) struck(proof *checker.Anomaly, byName bool) (s *scenario.Scenario, 
 // suspectOf returns the name of the fault that the report blames first, or "" if the last fault is
 // the best guess. That is so if the anomaly was seen during the run, unless it is a write that was
 // lost long before a client missed it.
-func suspectOf(s *scenario.Scenario, h *history.History, proof *checker.Anomaly) string {
-	if proof == nil || (h.Halted != nil || noticedAt(h, proof) != atEnd) && proof.Name != checker.LostWrite {
+func (r Run) suspectOf(s *scenario.Scenario, proof *checker.Anomaly) string {
+	if proof == nil || (r.past.Halted != nil || r.noticedAt(proof) != atEnd) && proof.Name != checker.LostWrite {
 		return ""
 	}
-	blamed := judge.Causes(h, *proof)
+	blamed := judge.Causes(r.past, *proof)
 	for _, p := range s.Nemesis.Faults(s.Workload.Duration) {
 		if len(blamed) > 0 && p.Place() == blamed[0].Resolved().Step {
 			return p.What.Name
@@ -174,13 +180,18 @@ const atEnd = math.MaxInt64
 // ProvedAt returns when a run had shown an anomaly. If it went on afterwards, the final check may
 // have chosen a much later example for its proof.
 func (r Run) ProvedAt(a *checker.Anomaly) time.Duration {
-	return min(noticedAt(r.past, a), endOfProof(r.past, a))
+	return min(r.noticedAt(a), endOfProof(r.past, a))
 }
 
-// noticedAt is atEnd for a crash, because later ones may have other errors.
-func noticedAt(h *history.History, a *checker.Anomaly) time.Duration {
-	for _, e := range h.Noticed {
-		if a != nil && e.Error == a.Name && a.Name != checker.CrashedNode {
+// noticedAt is atEnd for a crash, because later ones may have other errors. An anomaly may have
+// been noticed as a loss, which the result lacks because another node has shown the writes again.
+func (r Run) noticedAt(a *checker.Anomaly) time.Duration {
+	if a == nil || a.Name == checker.CrashedNode {
+		return atEnd
+	}
+	for _, e := range r.past.Noticed {
+		renamed := r.found != nil && !slices.Contains(r.found, e.Error)
+		if e.Error == a.Name || renamed && slices.Contains(causes.Consequences([]string{e.Error}, nil), a.Name) {
 			return e.At()
 		}
 	}

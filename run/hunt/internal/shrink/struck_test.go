@@ -38,7 +38,7 @@ func stored(t *testing.T, schedule string, struck ...string) Run {
 	if err := errors.Join(rec.Close(), os.WriteFile(dir.Scenario(), text, 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	r, err := Load(dir)
+	r, err := Load(dir, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,6 +141,23 @@ func TestStruck_Noticed(t *testing.T) {
 		}
 		if got := strings.Join(causes.Faults(c.Scenario), " "); got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
+	}
+}
+
+// A node has lacked writes, and the next leader has shown them again. The result then has no loss.
+func TestStruck_NoticedAsLoss(t *testing.T) {
+	r := stored(t, "[{sequence: [{pause: n3, for: 1s}, {kill: n1, for: 1s}]}]", "n3", "n1")
+	r.past.Faults[0].Start, r.past.Faults[1].Start = time.Second, 3*time.Second
+	r.past.Noticed = []history.Event{{Error: checker.LostWrite, Time: int64(2 * time.Second)}}
+	for found, want := range map[string]string{"reordered": "pause", "lost-write reordered": "pause kill"} {
+		r.found = strings.Fields(found)
+		c, err := r.Struck(&checker.Anomaly{Name: checker.Reordered}, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(causes.Faults(c.Scenario), " "); got != want {
+			t.Errorf("with %s: got %s, want %s", found, got, want)
 		}
 	}
 }
