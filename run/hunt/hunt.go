@@ -175,7 +175,8 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		o.StopAt, o.GiveUp, o.Hunt.Guess = on.ends.anomaly, on.ends.giveUp, on.ends.guess
 		o.Hunt.Lag = on.ends.lag
 	}
-	if on.ends.live || on.reuse != nil && draw.LastRecipe(s.Nemesis) == draw.Failovers {
+	measures := slices.Contains([]string{draw.Failovers, draw.FullSpeed}, draw.LastRecipe(s.Nemesis))
+	if on.ends.live || on.reuse != nil && measures {
 		o.Hunt.NoPauses = h.slowToPause
 	}
 	outcome, err := run.Run(ctx, s, o)
@@ -186,7 +187,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 }
 
 // slowToPause reports whether a run would take long if it ended by pausing nodes. The runs that
-// time failovers then do without that, as do repetitions of an anomaly that came before the pauses.
+// measure the system then do without that, as do repetitions of an anomaly from before the pauses.
 func (h *hunt) slowToPause() (slow bool) {
 	h.locked(func() { slow = draw.Leadership(h.state.Learned.Leader).SlowToPause() })
 	return slow

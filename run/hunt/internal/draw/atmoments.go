@@ -99,7 +99,7 @@ func (e *episode) atMoment(m Moment, strikeAt striker) steps {
 		absence = e.busy(absence)
 	}
 	if cause.Maintained && !(alone && kindOf(provoker).Form.Class == nemesis.StopsNodes) {
-		absence = join(absence, e.maintenance(e.leaderOr(nemesis.All, 100)))
+		absence = join(absence, e.compaction(e.leaderOr(nemesis.All, 100)))
 	}
 	trigger.End = provoker.Name
 	return during(provoker, absence, steps{trigger}, strike)

@@ -54,7 +54,7 @@ func (e *episode) changingSender() steps {
 // around its return, which is the step back.
 func (e *episode) afterAbsence(disturb func(e *episode, back steps) steps) steps {
 	e = e.next(e.follower())
-	away, missed := e.fault(isolating("kill"), same), join(e.untilWritten(), wait(behind), e.maintenance(nemesis.All))
+	away, missed := e.fault(isolating("kill"), same), join(e.untilWritten(), wait(behind), e.compaction(nemesis.All))
 	return join(during(away, missed, disturb(e, end(away))), e.relyOnReturn(), e.inspect())
 }
 
@@ -64,7 +64,18 @@ func (e *episode) manyWrites() steps {
 		e.propose("workload.keys", 500)
 		e.try("workload.write-once=10%")
 	}
-	return join(e.catchingUp(e.canRaiseLoad()), e.catchingUp(e.canRaiseLoad()))
+	return join(e.caughtUp(), e.catchingUp(e.canRaiseLoad()), e.catchingUp(e.canRaiseLoad()))
+}
+
+// caughtUp cuts the power of a follower that has got all it had missed, and then lets it lead. It
+// may have saved the leader's snapshot with less care than its own.
+func (e *episode) caughtUp() steps {
+	if !e.elects || !e.can("kill", "power-loss") {
+		return nil
+	}
+	e = e.next(e.follower())
+	return join(during(e.fault(isolating("kill"), same), e.fallingBehind()), e.recovery(1), e.hardestCrash(same),
+		e.inspect())
 }
 
 // catchingUp takes a node out for long. When it is back, it or the leader fails several times, at

@@ -55,13 +55,22 @@ func (e *episode) fallingBehind() steps {
 	case len(e.base.Nodes()) == 1:
 		return nil
 	case e.elects && e.canRaiseLoad(): // the node may have led
-		return join(e.untilWritten(), e.manyMissed(), e.maintenance(nemesis.Leader))
+		return join(e.untilWritten(), e.manyMissed(), e.compaction(nemesis.Leader))
 	}
-	return join(e.manyMissed(), e.maintenance(nemesis.All))
+	return join(e.manyMissed(), e.compaction(nemesis.All))
 }
 
-// maintenance orders all tasks, if the system offers any. One of them may compact the log, after
-// which only a snapshot helps a node that is behind.
+// compaction orders the maintenance after which only a snapshot helps a node that is behind. Many
+// systems keep their log from the snapshot before the last one, so it takes two.
+func (e *episode) compaction(at nemesis.Selector) steps {
+	first := e.maintenance(at)
+	if first == nil {
+		return nil
+	}
+	return join(first, wait(e.beats(unnoticed)), e.maintenance(at))
+}
+
+// maintenance orders all tasks, if the system offers any.
 func (e *episode) maintenance(at nemesis.Selector) steps {
 	if !e.can("maintain") {
 		return nil
@@ -69,7 +78,7 @@ func (e *episode) maintenance(at nemesis.Selector) steps {
 	return during(e.strike("maintain: {at: %s}", at))
 }
 
-// manyMissed is that wait alone. It suits a cluster that may be unable to write.
+// manyMissed is the wait of fallingBehind. It suits a cluster that may be unable to write.
 func (e *episode) manyMissed() steps {
 	absence := wait(max(2500*time.Millisecond, e.beats(failover)))
 	if !e.canRaiseLoad() {

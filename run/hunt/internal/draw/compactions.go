@@ -47,14 +47,14 @@ func (e *episode) busyReceiver() steps {
 	if e.can("slow-disk") {
 		back = during(e.fault("slow-disk: {at: $nodes, by: $beats(0.75)}", same), back)
 	}
-	return during(away, e.untilWritten(), wait(e.beats(unnoticed)), e.maintenance(nemesis.Leader), back)
+	return during(away, e.untilWritten(), e.compaction(nemesis.Leader), back)
 }
 
-// olderSnapshot lets the victim get a snapshot of an earlier term, and then crash. It must neither
-// go back to that term, nor lose the snapshot.
+// olderSnapshot lets the victim get a snapshot of an earlier term, and then lose its power. It must
+// neither go back to that term, nor lose the snapshot.
 func (e *episode) olderSnapshot() steps {
 	away := e.fault(isolating("kill"), same)
 	election := lasting(e.strike("kill: all"), crashTime)
-	return join(during(away, e.untilWritten(), e.maintenance(nemesis.All), election, e.untilWritten()),
-		e.recovery(0), e.crash(same))
+	return join(during(away, e.untilWritten(), e.compaction(nemesis.All), election, e.untilWritten()),
+		e.recovery(1), e.hardestCrash(same))
 }

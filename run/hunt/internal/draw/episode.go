@@ -129,6 +129,14 @@ func (e *episode) crash(nodes nemesis.Selector) steps {
 	return lasting(e.fault(isolating(e.crashKind()), nodes), crashTime)
 }
 
+// hardestCrash is crash for a recipe that has few turns. A power loss also shows what a kill does.
+func (e *episode) hardestCrash(nodes nemesis.Selector) steps {
+	if !e.can("power-loss") {
+		return e.crash(nodes)
+	}
+	return lasting(e.fault(isolating("power-loss"), nodes), crashTime)
+}
+
 // crashKind returns a kill or a power loss.
 func (w *writer) crashKind() string {
 	if w.can("power-loss") && w.chance(50) {

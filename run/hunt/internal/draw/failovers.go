@@ -88,8 +88,6 @@ func (e *episode) failoverAtRest() steps {
 	return join(during(e.strike("kill: leader"), e.atRate(0, wait(resting)), wait(writing)), e.recovery(0))
 }
 
-const failoverSetting = "timeouts.failover"
-
 // expectFailover lets the run demand writes of any healthy majority, if the system replaces its
 // leader. The nodes of that majority may have to start first.
 func (d *draft) expectFailover() {
@@ -97,7 +95,7 @@ func (d *draft) expectFailover() {
 	if failover > 0 && d.base.Timeouts.Failover == 0 && len(d.base.Nodes()) >= FewestNodes {
 		// An outage may last ten failovers: five quick starts, or two slow ones and half a minute.
 		start := min(d.lessons.Startup/2, (2*d.lessons.Startup+usualSlowest)/10)
-		d.try(fmt.Sprintf("%s=%v", failoverSetting, max(failover, start).Round(10*time.Millisecond)))
+		d.try(fmt.Sprintf("timeouts.failover=%v", max(failover, start).Round(10*time.Millisecond)))
 	}
 	slowest := max(usualSlowest, d.lessons.Leader.AfterCut*3/2).Round(time.Second)
 	if limit := d.base.LivenessLimits().Outage; 0 < limit && limit < 3*d.lessons.Leader.AfterCut {

@@ -37,9 +37,6 @@ func (e *episode) fullSpeed() steps {
 		}
 		return 4
 	}))
-	if e.lessons.Leader.SlowToPause() {
-		e.drop(failoverSetting) // without it, the run pauses no node
-	}
 	e.propose("workload.watchers", false)
 	e.propose("workload.keys", 2)
 	e.propose("workload.clients", min(24, e.mostClients()))

@@ -35,7 +35,7 @@ func (e *episode) halfway() (all steps) {
 			m := calls[round%len(calls)]
 			m.After, m.hit = true, 1
 			call = m.Until(nemesis.Selector(nodes[0])).Moment()
-			missed = join(e.manyMissed(), e.maintenance(nemesis.Selector(nodes[2])))
+			missed = join(e.manyMissed(), e.compaction(nemesis.Selector(nodes[2])))
 		}
 		within := e.beats(2*failover) + e.lessons.Startup
 		trigger := steps{{Until: nemesis.UntilMoment(call), For: within, End: behind.Name}}

@@ -58,11 +58,11 @@ func (e *episode) hangAt(_ Moment, node nemesis.Selector, _ nemesis.Kind, leave 
 func (e *episode) upheaval(last steps) steps {
 	switch {
 	case !e.elects || !e.can("partition"):
-		return join(e.manyMissed(), e.maintenance(nemesis.All))
+		return join(e.manyMissed(), e.compaction(nemesis.All))
 	case e.Leads && e.chance(33):
 		return during(e.strike("partition: [leader, rest]"), wait(e.beats(failover)), last)
 	case e.Leads && e.can("transfer") && e.chance(25):
 		return during(e.fault("transfer: $nodes", same))
 	}
-	return during(e.fault(isolating("partition"), same), e.manyMissed(), e.maintenance(nemesis.All), last)
+	return during(e.fault(isolating("partition"), same), e.manyMissed(), e.compaction(nemesis.All), last)
 }

@@ -129,6 +129,12 @@ func inGo() []*Recipe {
 		{Name: "half-joined", Scope: Theme, Weight: 2, Needs: elections, write: (*episode).halfJoined,
 			About: "A new node cannot catch up, and is then cut off together with the leader or a follower. " +
 				"It shows learners that count toward a majority for reads, writes or votes."},
+		{Name: "full-files", Scope: Theme, Weight: 2, write: (*episode).fullFiles,
+			About: "Large values fill one file of the log after the other, and a fault strikes when a node begins the " +
+				"next one. It shows new files that are empty or missing, and old ones that lack their last fsync."},
+		{Name: "across-files", Scope: Theme, Weight: 2, Needs: elections, write: (*episode).acrossFiles,
+			About: "The leader is cut off when it begins the next file of its log, and dies while it drops that file " +
+				"again. It shows logs that cannot be cut across two files in one step."},
 		{Name: "large-values", Scope: Theme, Weight: 1, write: (*episode).largeValues, factor: unlessCapacityIsLow,
 			About: "A node misses megabytes. While it catches up, the leader dies, and later the node itself. " +
 				"It shows limits of frames and batches, and snapshots whose transfer cannot go on."},

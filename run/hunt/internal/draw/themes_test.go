@@ -207,8 +207,9 @@ func TestHalfway_Snapshot(t *testing.T) {
 		if task, is := step.Fault.(*nemesis.Maintain); is {
 			compacted = append(compacted, string(task.At[0]))
 		} else if m := step.Until.Moment(); m != nil && m.After == "rename" && m.Files == "snap/*.tmp" {
-			if crashes++; len(compacted) != crashes || !slices.Contains([]string{"n1", "n2", "n3"}, compacted[crashes-1]) ||
-				compacted[crashes-1] == string(m.At[0]) {
+			crashes++
+			source := compacted[len(compacted)-1]
+			if len(compacted) != 2*crashes || !strings.HasPrefix(source, "n") || source == string(m.At[0]) {
 				t.Errorf("%v crashes after maintenance at %v", m.At, compacted)
 			}
 		}

@@ -67,7 +67,7 @@ func someCalls() (all []Moment) {
 	for _, call := range []string{"truncate state", "write state"} {
 		all = append(all, Moment{Call: call, Causes: all[1].Causes, After: true})
 	}
-	return append(all, Moment{Call: "write log", Count: leastCalls, Causes: []census.Cause{{}},
+	return append(all, Moment{Call: "write log/*.wal", Count: leastCalls, Causes: []census.Cause{{}},
 		After: true})
 }
 

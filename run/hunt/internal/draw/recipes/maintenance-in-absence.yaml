@@ -7,6 +7,7 @@ steps:
     name: away
     meanwhile:
       - {until: written, within: $patience}
+      - maintain: {at: leader} # many systems keep their log from the snapshot before the last one
       - wait: $beats(1)
       - maintain: {at: leader}
       - {until: written, within: $patience}
