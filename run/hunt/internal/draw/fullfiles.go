@@ -71,19 +71,25 @@ func (l fullLog) await(c diskCall, at nemesis.Selector, within time.Duration) st
 	return step{Until: nemesis.UntilMoment(m), For: within, Name: l.newName()}
 }
 
-// nextFile returns a step that waits until a node creates a file. At the highest load, it gives
-// up after about 80 MB.
-func (l fullLog) nextFile(after bool, at nemesis.Selector) step {
-	return l.await(diskCall{after, cluster.CallCreate}, at, 20*time.Second)
-}
+// fills reports whether the system takes a higher load, at which it writes about 4 MB a second.
+func (l fullLog) fills() bool { return l.canRaiseLoad() && !l.lessons.lowCapacity() }
 
-// filling returns the fault that raises the load until then. It has none if the system does not
-// take that.
+// filling returns a step that raises the load, or one without a fault.
 func (l fullLog) filling() step {
-	if !l.canRaiseLoad() || l.lessons.lowCapacity() {
+	if !l.fills() {
 		return step{}
 	}
 	return l.strike("load: %.0f/s", 3*float64(l.base.Workload.Rate))
+}
+
+// nextFile returns a step that waits until a node creates a file. A slow system would need minutes
+// for a large one, so the step only waits for a small one there.
+func (l fullLog) nextFile(after bool, at nemesis.Selector) step {
+	within := 10 * time.Second
+	if l.fills() {
+		within *= 3
+	}
+	return l.await(diskCall{after, cluster.CallCreate}, at, within)
 }
 
 // under is during for a step that may have no fault.
