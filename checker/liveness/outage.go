@@ -183,7 +183,8 @@ func (k *timeline) backOff(t time.Duration) (longest time.Duration) {
 func waitingIn(ops []history.Operation, w interval) (waiting []history.Operation) {
 	for i := range ops {
 		o := &ops[i]
-		if o.CallTime < w.to && (o.ReturnTime > w.from || o.Return < 0) && !history.Served(o.Outcome, o.Error) {
+		during := o.CallTime < w.to && (o.ReturnTime > w.from || o.Return < 0)
+		if during && !history.Served(o.Outcome, o.Error) && !withheld(o) {
 			waiting = append(waiting, *o)
 		}
 	}

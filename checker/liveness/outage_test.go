@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/reasons"
 )
 
 // asking writes the lines of clients that ask the nodes n2 to n5 once a second.
@@ -69,6 +70,23 @@ func TestOutage(t *testing.T) {
 		check := Checker{Limits{Outage: 20 * time.Second}}.Check(t.Context(), h)
 		if note := Outage(h); check.Verdict != c.want || strings.HasPrefix(note, "Outage: no write") != c.named {
 			t.Errorf("%s: %v: %s; the note is %q", name, check.Verdict, check.Message, note)
+		}
+	}
+}
+
+// Without client.create, a cas of a new key never leaves its client. So it has asked no node.
+func TestOutage_NotAsked(t *testing.T) {
+	for why, want := range map[string]checker.Verdict{reasons.NoCreate: checker.Valid, "refused": checker.Invalid} {
+		h := script(t, asking(0, 1, "ok")+"1 kill n1\n"+asking(1, 26, "fail")+"26 heal\n"+asking(26, 27, "ok"))
+		for i, o := range h.Operations {
+			if o.Outcome == history.Fail {
+				h.Operations[i].Error = history.NotSent + why
+			}
+		}
+		for _, limits := range []Limits{{Outage: 20 * time.Second}, {Unavailable: 20 * time.Second}} {
+			if check := (Checker{limits}).Check(t.Context(), h); check.Verdict != want {
+				t.Errorf("%s, with %+v: %v: %s", why, limits, check.Verdict, check.Message)
+			}
 		}
 	}
 }

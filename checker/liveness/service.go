@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/reasons"
 )
 
 // service records the waits of clients at some nodes, and the successes.
@@ -46,6 +47,9 @@ func (g gap) operations() []int64 {
 // forever is the end of a time without end.
 const forever = time.Duration(math.MaxInt64)
 
+// withheld reports whether a client has kept an operation to itself, whatever the node would do.
+func withheld(o *history.Operation) bool { return o.Error == history.NotSent+reasons.NoCreate }
+
 // serviceOf records the operations at some nodes. until returns the time until which a node, from t
 // on, is one of them, or t if it is not. A wait ends there at the latest. A cas that did not match
 // counts as a success, because only a working system can know that.
@@ -57,6 +61,9 @@ func serviceOf(
 	s := new(service)
 	for i := range ops {
 		o := &ops[i]
+		if withheld(o) {
+			continue
+		}
 		done := o.ReturnTime
 		if o.Return < 0 {
 			done = end

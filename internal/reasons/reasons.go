@@ -23,6 +23,9 @@ const (
 // Conflict is the reason for an operation of several requests whose key changed between them.
 const Conflict = "another operation came in between"
 
+// NoCreate is why a client does not send a cas that expects no value, if it cannot say that.
+const NoCreate = "a cas of a new key needs client.create"
+
 // IsServed reports whether an operation failed only because of what it asked for.
 func IsServed(why string) bool {
 	return why == Mismatch || why == Aborted || why == Compacted || why == Conflict

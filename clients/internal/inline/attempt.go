@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	"schism/clients"
-	"schism/clients/internal/trial"
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/reasons"
@@ -64,7 +63,7 @@ func (t *attempt) forget() {
 func (t *attempt) send(ctx context.Context, s *step) (result workload.Answer, over bool) {
 	m, err := s.render(t.data)
 	if t.data.redirected = ""; errors.Is(err, errNoValue) && t.op.F == history.CAS && t.data.From == nil {
-		return clients.NotSent(trial.NoCreate), true
+		return clients.NotSent(reasons.NoCreate), true
 	} else if err != nil {
 		return clients.NotSent(err.Error()), true
 	}

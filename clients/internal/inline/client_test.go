@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"schism/clients/internal/trial"
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/reasons"
 	"schism/workload"
 )
 
@@ -212,7 +212,7 @@ func TestClient_CASWithoutValue(t *testing.T) {
 	address := serveLines(t, func(line string, conn net.Conn) bool { fmt.Fprintln(conn, line); return true })
 	op := workload.Op{F: history.CAS, Key: "x", Value: history.Pair(nil, history.Int(8))}
 	const line = `cas: {send: "CAS {{.Key}} {{.From}} {{.Value}}", ok: /CAS/, mismatch: NO}`
-	expect(t, dial(t, line, address), op, "fail not sent: "+trial.NoCreate)
+	expect(t, dial(t, line, address), op, "fail not sent: "+reasons.NoCreate)
 	expect(t, dial(t, line+"\n"+`create: {send: "NEW {{.Key}} {{.Value}}", ok: NO, mismatch: NEW x 8}`, address),
 		op, "fail mismatch")
 	expect(t, dial(t, `cas: {send: "[{{.Key}},{{.From}},{{.Value}}]", ok: '["x",null,8]', mismatch: NO}`, address),

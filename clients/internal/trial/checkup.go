@@ -18,13 +18,9 @@ import (
 	"schism/workload"
 )
 
-// These stand in the Error of an operation that was not sent.
-const (
-	// Mistake begins a reason that will not pass, so nothing waits for that.
-	Mistake = "the scenario is wrong: "
-	// NoCreate is the reason for a cas that expects no value, if the client cannot say that.
-	NoCreate = "a cas of a new key needs client.create"
-)
+// Mistake stands in the Error of an operation that was not sent. It begins a reason that will not
+// pass, so nothing waits for that.
+const Mistake = "the scenario is wrong: "
 
 // The usual limits of a Checkup, before a run and without one.
 const (
@@ -223,7 +219,7 @@ func (s *sitting) judge(t Trial, a workload.Answer) bool {
 	case err == nil || s.OneKey && served:
 		s.right++
 		return true
-	case a.Error == history.NotSent+NoCreate && s.Kind.Mix[history.Write] > 0:
+	case a.Error == history.NotSent+reasons.NoCreate && s.Kind.Mix[history.Write] > 0:
 		fmt.Fprintln(&s.out, "  that is allowed: writes create the keys")
 		return false
 	case strings.HasPrefix(a.Error, history.Unexpected):
