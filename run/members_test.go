@@ -84,6 +84,10 @@ func TestRun_Members(t *testing.T) {
 			"n3 was removed from the cluster at 1.0", "n1 n2"},
 		"a list stays wrong": {"{add: n4}, {restart: n2}", defect("restart-forgets"), checker.Invalid,
 			"Wrong members: n2 lists n1, n2, n3 at the end", "n1 n2 n3 n4"},
+		"a new node stays out": {"{add: n4}", defect("stays-out"), checker.Invalid,
+			"Wrong members: n4 lists no node at the end, but the members are n1, n2, n3, n4", "n1 n2 n3"},
+		"a new node is slow": {"{add: n4}", defect("joins-slowly"), checker.Unknown,
+			"after the last fault, the addition of n4 has no outcome", "n1 n2 n3"},
 		"an abandoned removal": {abandoned, nil, checker.Valid, "the removal of n3 has no outcome", "n1 n2"},
 		"one list proves none of two removals": {
 			"{cut: all->all, at-once: true, meanwhile: [{remove: n3, meanwhile: [{wait: 50ms}, {remove: n2}]}]}",

@@ -1,6 +1,7 @@
 package final
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -96,9 +97,14 @@ func (r *Reader) ReadLists(run context.Context) {
 		return // a node that is behind has an old list
 	}
 	pending.Next(run, "the nodes to list their members")
-	ctx, cancel := clock.WithTimeout(run, time.Duration(float64(r.Spread)/max(health.LeastShare, r.Health.Share())))
+	members, nodes, spread := r.Observer.Members(), r.holding(), r.Spread
+	if len(members.Unsure) > 0 { // a new node may not have caught up yet
+		spread = max(spread, r.Recover)
+	}
+	ctx, cancel := clock.WithTimeout(run, time.Duration(float64(spread)/max(health.LeastShare, r.Health.Share())))
 	defer cancel()
-	members, nodes := r.Observer.Members(), r.holding()
+	listed := r.listedAmong(ctx, members.Unsure, nodes)
+	members.Nodes, nodes = slices.Concat(members.Nodes, listed), slices.Concat(nodes, listed)
 	lists, err := r.Wrong(ctx, nodes, members.Nodes)
 	if run.Err() != nil || lists == nil {
 		return
@@ -115,17 +121,32 @@ func (r *Reader) ReadLists(run context.Context) {
 	for _, node := range nodes {
 		if !slices.Equal(lists[node], slices.Sorted(slices.Values(members.Nodes))) {
 			r.Report(cluster.Incident{Node: node, Kind: kind, What: fmt.Sprintf("lists %s at the end, but the members are %s",
-				strings.Join(lists[node], ", "), strings.Join(members.Nodes, ", "))})
+				cmp.Or(strings.Join(lists[node], ", "), "no node"), strings.Join(members.Nodes, ", "))})
 		}
 	}
 }
 
+// listedAmong returns the nodes without an outcome that the first member lists as voters. Either
+// outcome is right, but all must then have that list.
+func (r *Reader) listedAmong(ctx context.Context, unsure, members []string) []string {
+	if len(unsure) == 0 || len(members) == 0 {
+		return nil
+	}
+	// Without a list, the comparison cannot blame any node for these.
+	votes, _ := r.Membership.List(ctx, cluster.Node{Name: members[0], Cluster: r.Rostered})
+	return slices.DeleteFunc(slices.Clone(unsure), func(node string) bool { return !votes[node] })
+}
+
 // mayBeOwnChange reports whether a system may have a list by its own choice: it may drop a member
-// that was away, and take back a node that joins when it starts.
+// that was away, take back a node that joins when it starts, and end a change that has no outcome.
 func (r *Reader) mayBeOwnChange(list []string, members history.Members) bool {
 	unexplained := func(entry string) bool {
-		return !members.Has(entry) && !(slices.Contains(members.Removed, entry) && r.MayRejoin(entry))
+		node, _, _ := strings.Cut(entry, " ")
+		return !members.Has(entry) && !slices.Contains(members.Unsure, node) &&
+			!(slices.Contains(members.Removed, entry) && r.MayRejoin(entry))
 	}
-	lost := func(node string) bool { return !slices.Contains(list, node) && !r.Health.WasAway(node) }
+	lost := func(node string) bool {
+		return !slices.Contains(list, node) && !r.Health.WasAway(node) && !slices.Contains(members.Unsure, node)
+	}
 	return !slices.ContainsFunc(list, unexplained) && !slices.ContainsFunc(members.Nodes, lost)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"schism/cluster"
 	"schism/nemesis"
@@ -32,13 +33,19 @@ func (c *Cluster) Renew(_ context.Context, name string, r cluster.Renewal) (err 
 
 func (s *system) Membership() nemesis.Membership { return members{s.Defects} }
 
+// joinTime is longer than a run waits for the outcome of an addition.
+const joinTime = time.Minute
+
 type members struct{ defects []string }
 
 func (m members) Asynchronous() bool { return slices.Contains(m.defects, beginsChanges) }
 
 func (members) List(ctx context.Context, at cluster.Node) (map[string]bool, error) {
 	votes := make(map[string]bool)
-	err := ask(ctx, at, func(_ *Cluster, n *node) {
+	err := ask(ctx, at, func(c *Cluster, n *node) {
+		if !n.added.IsZero() && (c.has(staysOut) || c.has(joinsSlowly) && time.Since(n.added) < joinTime) {
+			return
+		}
 		for _, name := range n.lists {
 			votes[name] = true
 		}
@@ -53,7 +60,7 @@ func (members) Add(ctx context.Context, at cluster.Node, name string) (string, e
 		if !c.nodes[name].works() {
 			return fmt.Errorf("%s does not answer", name)
 		} else if !slices.Contains(c.members, name) {
-			c.members = append(slices.Clip(c.members), name)
+			c.members, c.nodes[name].added = append(slices.Clip(c.members), name), time.Now()
 		}
 		return nil
 	})

@@ -46,6 +46,8 @@ const (
 	revertsChanges = "reverts-changes" // a new leader goes back to the first members
 	restartForgets = "restart-forgets" // a restarted node lists the first members for good
 	keepsRemoval   = "keeps-removal"   // a leader without a majority drops a member from its own list
+	staysOut       = "stays-out"       // an added node never lists the members
+	joinsSlowly    = "joins-slowly"    // no defect: it lists them after joinTime
 	cannotStart    = "cannot-start"    // in an upgrade: the node exits at its start
 
 	offers            = "offers"             // no defect: it has a transfer and maintenance, unless it declines
@@ -57,7 +59,7 @@ var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, depose
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts,
-	idleReads, takesBack, listsEarly, deposedRefuses}
+	idleReads, takesBack, listsEarly, deposedRefuses, staysOut, joinsSlowly}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -92,6 +94,7 @@ type node struct {
 	evicted bool
 	worked  time.Time // when it last did
 	loaded  time.Time // until then it applies nothing
+	added   time.Time // when it was added; zero for an initial member
 	away    time.Time // until then it follows no leader
 	applied int       // entries of the log
 	last    time.Time // when it applied the last of them
