@@ -20,6 +20,8 @@ type Exit struct {
 	Signal int    `json:"signal,omitempty"` // that ended it; 0: none
 	// Words is the line of its log that best explains the exit.
 	Words string `json:"words,omitempty"`
+	// Earlier is the first of the errors that it has logged right before Words. It excuses nothing.
+	Earlier string `json:"earlier,omitempty"`
 	// NoMemory is true if the system killed a process for lack of memory at that time.
 	NoMemory bool `json:"no_memory,omitempty"`
 	// Excuse is why the runtime doubts that the node is to blame.
@@ -84,6 +86,14 @@ func (x Exit) Reason() string {
 		return logline.Segfault
 	}
 	return ""
+}
+
+// FullReason is Reason with the Earlier error, which may set two causes apart.
+func (x Exit) FullReason() string {
+	if why := x.Reason(); why == "" || x.Earlier == "" {
+		return why
+	}
+	return x.Reason() + logline.After + x.Earlier
 }
 
 // UnexpectedExits returns the exits that neither a failing disk nor a change of the members

@@ -11,6 +11,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/logline"
 	"schism/internal/nodeset"
 )
 
@@ -64,7 +65,8 @@ func (e *Env) stop(ctx context.Context, node string) (seen string, err error) {
 	if exit == nil {
 		return fmt.Sprintf("%s still ran after %v, and was killed", node, shutdownGrace), err
 	}
-	if e.Report != nil && (history.Exit{Signal: exit.Signal, Words: exit.Words}).Crashed() {
+	words, _, _ := strings.Cut(exit.Words, logline.After)
+	if e.Report != nil && (history.Exit{Signal: exit.Signal, Words: words}).Crashed() {
 		crash := exit.Incident(node)
 		crash.What = strings.Replace(crash.What, "unexpectedly", "unexpectedly during its shutdown", 1)
 		e.Report(crash)

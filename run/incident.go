@@ -10,6 +10,7 @@ import (
 	"schism/cluster"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/internal/logline"
 	"schism/run/internal/machine"
 )
 
@@ -19,7 +20,8 @@ func (j *journal) incident(i cluster.Incident) {
 		Process: history.Nemesis, Kind: history.Info, F: history.Incident, Node: i.Node,
 		Value: history.Encode(i.Kind), Error: strings.TrimSpace(i.Node + " " + i.What),
 	}
-	exit := history.Exit{Status: i.Exit.Status, Signal: i.Exit.Signal, Words: strictyaml.Mask(i.Exit.Words),
+	words, earlier, _ := strings.Cut(strictyaml.Mask(i.Exit.Words), logline.After)
+	exit := history.Exit{Status: i.Exit.Status, Signal: i.Exit.Signal, Words: words, Earlier: earlier,
 		NoMemory: machine.MemoryKills() > j.killsBefore, Excuse: i.Exit.Excuse}
 	if i.Kind == cluster.Exited && !slices.Contains(j.s.Layout().Services, i.Node) { // a service is not under test
 		exit.Expected = cmp.Or(j.badDisk(i, exit), j.noMember(i.Node, exit))

@@ -10,6 +10,7 @@ import (
 
 	"schism/checker"
 	"schism/history"
+	"schism/internal/logline"
 )
 
 // Exits finds crashed-node: a node that exited by itself. Every history gets this check. If the
@@ -57,7 +58,7 @@ func (c Exits) Check(_ context.Context, h *history.History) checker.Check {
 // lastWords returns the errors with which nodes exited, each once.
 func lastWords(crashed []history.Exit) (all []string) {
 	for _, x := range crashed {
-		if why := x.Reason(); why != "" && !slices.Contains(all, why) {
+		if why := x.FullReason(); why != "" && !slices.Contains(all, why) {
 			all = append(all, why)
 		}
 	}
@@ -101,7 +102,11 @@ func (c Exits) sort(h *history.History) (crashed []history.Exit, excused history
 func (c Exits) Allows(x history.Exit) bool {
 	return slices.ContainsFunc(c.Allowed, func(entry string) bool {
 		pattern, _ := ErrorPattern(entry) // a wrong one allows nothing
-		return entry == x.Node || pattern != nil && x.Reason() != "" && pattern.MatchString(x.Reason())
+		why := x.Reason()
+		if strings.Contains(entry, logline.After) { // else an earlier error would allow any exit after it
+			why = x.FullReason()
+		}
+		return entry == x.Node || pattern != nil && why != "" && pattern.MatchString(why)
 	})
 }
 

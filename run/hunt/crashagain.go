@@ -49,7 +49,7 @@ func (s *State) countCrashes(run *scenario.Scenario, past *history.History) (met
 	var words []string
 	for _, x := range past.UnexpectedExits() {
 		if (nodes.Exits{Allowed: run.Expect.Exits}).Allows(x) {
-			words = append(words, x.Reason())
+			words = append(words, x.FullReason())
 		}
 	}
 	for _, f := range s.Findings {
@@ -69,7 +69,7 @@ func (h *hunt) reopen(one draw.Run, r *checker.Result, past *history.History) {
 	}
 	faults := past.Struck()
 	early := func(x history.Exit) bool {
-		return slices.Contains(causes.LastWords(r), x.Reason()) && (len(faults) == 0 || x.At < faults[0].Start)
+		return slices.Contains(causes.LastWords(r), x.FullReason()) && (len(faults) == 0 || x.At < faults[0].Start)
 	}
 	untimed := one.Recipe.Name == draw.Failovers && !h.state.Learned.Leader.Known
 	if !untimed && !slices.ContainsFunc(past.Exits, early) {

@@ -115,6 +115,20 @@ func TestSameCrash_Signals(t *testing.T) {
 	}
 }
 
+// An earlier error names the cause of a crash, but allows no exit by itself.
+func TestLastWords_EarlierError(t *testing.T) {
+	x := history.Exit{Node: "n1", Words: "ERROR no start", Earlier: "ERROR a gap"}
+	found := nodes.Exits{}.Check(t.Context(), &history.History{Exits: []history.Exit{x}}).Anomalies
+	if got := LastWords(&checker.Result{Anomalies: found}); len(got) != 1 || got[0] != x.Words+logline.After+x.Earlier {
+		t.Errorf("the last words are %q", got)
+	}
+	for entry, want := range map[string]bool{"/no start$/": true, "/a gap/": false, "/; after: .*a gap/": true} {
+		if (nodes.Exits{Allowed: []string{entry}}).Allows(x) != want {
+			t.Errorf("%s allows the exit: %t", entry, !want)
+		}
+	}
+}
+
 // A pattern allows the exits that a finding explains, and no others.
 func TestErrorPatterns(t *testing.T) {
 	const null = "panic: runtime error: invalid memory address or nil pointer dereference"
@@ -137,7 +151,8 @@ func TestErrorPatterns(t *testing.T) {
 	for i, ours := range crashes {
 		allowed := nodes.Exits{Allowed: ErrorPatterns(ours[:1])}
 		for k, other := range crashes {
-			if allowed.Allows(history.Exit{Node: "n1", Words: other[1]}) != (i == k) {
+			words, earlier, _ := strings.Cut(other[1], logline.After)
+			if allowed.Allows(history.Exit{Node: "n1", Words: words, Earlier: earlier}) != (i == k) {
 				t.Errorf("%q is wrong about %q", allowed.Allowed, other[1])
 			}
 		}
