@@ -9,14 +9,17 @@ import (
 func TestLessons_Failover(t *testing.T) {
 	s := surveyed(t, store)
 	for name, c := range map[string]struct {
+		recipe                  string
 		startup, failover, want time.Duration
 	}{
-		"a quick system":    {time.Second, time.Second, time.Second},
-		"five quick starts": {4 * time.Second, time.Second, 2 * time.Second},
-		"two slow starts":   {time.Minute, time.Second, 15 * time.Second},
+		"a quick system":       {"kills", time.Second, time.Second, time.Second},
+		"five quick starts":    {"kills", 4 * time.Second, time.Second, 2 * time.Second},
+		"two slow starts":      {"kills", time.Minute, time.Second, 15 * time.Second},
+		"quick, at full speed": {FullSpeed, time.Second, time.Second, time.Second},
+		"slow, at full speed":  {FullSpeed, time.Second, 10 * time.Second, 10 * time.Second},
 	} {
 		l := Lessons{Startup: c.startup, Leader: Leadership{Known: true, Leads: true, Failover: c.failover}}
-		if got := byRecipe(t, s, "kills", l, 1).Timeouts.Failover; got != c.want {
+		if got := byRecipe(t, s, c.recipe, l, 1).Timeouts.Failover; got != c.want {
 			t.Errorf("%s: the failover is %v, want %v", name, got, c.want)
 		}
 	}
