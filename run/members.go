@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -43,17 +42,7 @@ func (r *run) checkLists(ctx context.Context) error {
 	pending.Next(ctx, "the nodes to list each other as members")
 	ctx, cancel := context.WithTimeout(ctx, r.bounds.ready)
 	defer cancel()
-	lists, err := l.Wrong(ctx, members, members)
-	if err != nil {
-		return &final.ListError{Err: fmt.Errorf("%w; each node must answer cluster.members.list, also a follower", err)}
-	}
-	for _, node := range slices.Sorted(maps.Keys(lists)) {
-		if !slices.Equal(lists[node], slices.Sorted(slices.Values(members))) {
-			return &final.ListError{Err: fmt.Errorf("%s lists the members [%s], but they are %s; check "+
-				"cluster.members.list and id", node, strings.Join(lists[node], ", "), strings.Join(members, ", "))}
-		}
-	}
-	return nil
+	return l.Check(ctx, members)
 }
 
 // disagreement describes two members whose lists differ, or returns "".

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"schism/cluster"
+	"schism/run/internal/final"
 	"schism/scenario"
 )
 
@@ -29,4 +30,10 @@ func TryOut(ctx context.Context, s *scenario.Scenario, o Options, use func([]clu
 		r.remove(ctx)
 	}
 	return err
+}
+
+// CheckMembers returns an error unless the nodes of TryOut list each other before ctx ends. A run
+// that changes the members begins with the same check.
+func CheckMembers(ctx context.Context, s *scenario.Scenario, c cluster.Cluster) error {
+	return final.Lists{Membership: s.Membership(), Rostered: c}.Check(ctx, s.Layout().Founders(s.Nodes()).Nodes)
 }

@@ -130,8 +130,29 @@ func checkWithCluster(cmd *cobra.Command, s *scenario.Scenario, o run.Options, t
 			}
 		}
 		wrong, err := c.Run(cmd.Context(), writers, nodes)
+		if err == nil {
+			noteCluster(cmd, s, writers[0].Cluster, timeout)
+		}
 		return report(cmd, c.Driver, c.Workload, wrong, err)
 	})
+}
+
+// noteCluster prints what would spoil a run, although the client is not to blame.
+func noteCluster(cmd *cobra.Command, s *scenario.Scenario, c cluster.Cluster, timeout time.Duration) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
+	defer cancel()
+	for _, node := range s.Layout().Founders(s.Nodes()).Nodes {
+		if state, err := c.State(ctx, node); err == nil && state == cluster.Stopped {
+			fmt.Fprintf(cmd.OutOrStdout(), "\nnote: %s has exited. In a run, that is a crashed-node.\n", node)
+			return
+		}
+	}
+	if s.Membership() == nil {
+		return
+	}
+	if err := run.CheckMembers(ctx, s, c); err != nil {
+		fmt.Fprintf(cmd.OutOrStdout(), "\nnote: a run that changes the members will not start: %v.\n", err)
+	}
 }
 
 // tryOut is run.TryOut in a temporary folder, which stays after an error if keepLogs is true.

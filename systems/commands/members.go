@@ -24,11 +24,16 @@ func (a *able) Membership() nemesis.Membership {
 type members struct{ of *inline.Members }
 
 func (m members) List(ctx context.Context, at cluster.Node) (map[string]bool, error) {
-	output, err := act(ctx, at, m.of.List, "", "")
+	output, err := m.ListText(ctx, at)
 	if err != nil {
 		return nil, err
 	}
 	return m.of.Listed(at, output)
+}
+
+// ListText returns the answer in which List looks for the nodes.
+func (m members) ListText(ctx context.Context, at cluster.Node) (string, error) {
+	return act(ctx, at, m.of.List, "", "")
 }
 
 func (m members) Add(ctx context.Context, at cluster.Node, node string) (string, error) {

@@ -35,9 +35,42 @@ type ListError struct{ Err error }
 func (e *ListError) Error() string { return e.Err.Error() }
 func (e *ListError) Unwrap() error { return e.Err }
 
-// Wrong waits until each of some nodes lists exactly the members. It returns the last lists if they
+// Check waits until the members list each other, and else returns a ListError.
+func (l Lists) Check(ctx context.Context, members []string) error {
+	lists, err := l.wrong(ctx, members, members)
+	if err != nil {
+		return &ListError{fmt.Errorf("%w; each node must answer cluster.members.list, also a follower", err)}
+	}
+	for _, node := range slices.Sorted(maps.Keys(lists)) {
+		if !slices.Equal(lists[node], slices.Sorted(slices.Values(members))) {
+			return &ListError{fmt.Errorf("%s lists the members [%s], but they are %s%s; check cluster.members.list "+
+				"and id", node, strings.Join(lists[node], ", "), strings.Join(members, ", "), l.quote(ctx, node))}
+		}
+	}
+	return nil
+}
+
+// quote returns the start of a node's list as it has sent it, if the scenario describes the list.
+func (l Lists) quote(ctx context.Context, node string) string {
+	const limit = 5 * time.Second
+	described, ok := l.Membership.(interface {
+		ListText(context.Context, cluster.Node) (string, error)
+	})
+	if !ok {
+		return ""
+	}
+	ctx, cancel := clock.WithTimeout(context.WithoutCancel(ctx), limit)
+	defer cancel()
+	text, err := described.ListText(ctx, cluster.Node{Name: node, Cluster: l.Rostered})
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprintf("; its answer is %.300q", strings.TrimSpace(text))
+}
+
+// wrong waits until each of some nodes lists exactly the members. It returns the last lists if they
 // do not, and an error if a node has shown none.
-func (l Lists) Wrong(ctx context.Context, nodes, members []string) (lists map[string][]string, err error) {
+func (l Lists) wrong(ctx context.Context, nodes, members []string) (lists map[string][]string, err error) {
 	lists = make(map[string][]string)
 	for {
 		right := true
@@ -105,7 +138,7 @@ func (r *Reader) ReadLists(run context.Context) {
 	defer cancel()
 	listed := r.listedAmong(ctx, members.Unsure, nodes)
 	members.Nodes, nodes = slices.Concat(members.Nodes, listed), slices.Concat(nodes, listed)
-	lists, err := r.Wrong(ctx, nodes, members.Nodes)
+	lists, err := r.wrong(ctx, nodes, members.Nodes)
 	if run.Err() != nil || lists == nil {
 		return
 	} else if err != nil {
