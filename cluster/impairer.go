@@ -66,6 +66,9 @@ type Load struct {
 // Arrivals are the messages of a Load that arrived over a link, unchanged and in time.
 type Arrivals struct {
 	Messages int `json:"messages"`
+	// Late is how many were due after the last one that arrived. A busy machine may only have delayed
+	// these, so they show no loss.
+	Late int `json:"late,omitempty"`
 	// How long the fastest and the slowest of them were on their way. A runtime may leave out the time
 	// on the wire between two machines, which no fault changes.
 	Fastest time.Duration `json:"fastest_ns,omitempty"`

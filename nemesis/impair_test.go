@@ -25,11 +25,14 @@ type lossy struct {
 	already, deafness map[cluster.Link]bool
 	// busy is a machine on which the last of several links is late.
 	busy bool
+	// stalls is one that falls behind on all links once they should be impaired.
+	stalls, struck bool
 }
 
 func (n *lossy) Impair(_ context.Context, links map[cluster.Link]cluster.Impairment) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	n.struck = len(links) > 0
 	if n.noImpair && len(links) > 0 || n.noHeal && len(links) == 0 {
 		return nil
 	}
@@ -57,6 +60,9 @@ func (n *lossy) SendLoad(
 		a.Messages = int(share * float64(load.Messages))
 		if is.Rate > 0 {
 			a.Messages = min(a.Messages, int(load.Wait.Seconds()*float64(is.Rate))/load.Size)
+		}
+		if n.stalls && n.struck {
+			a.Messages, a.Late = a.Messages/2, load.Messages-load.Messages/2
 		}
 		came[l] = a
 	}
@@ -126,6 +132,8 @@ func TestImpair_Life(t *testing.T) {
 		"a busy machine":         {&lossy{busy: true}, limit, full},
 		"no delay":               {&lossy{noImpair: true}, late, inVain},
 		"loss that does nothing": {&lossy{noImpair: true}, loss, inVain},
+		"late, but not lost":     {&lossy{noImpair: true, stalls: true}, loss, inVain},
+		"late, and lost":         {&lossy{stalls: true}, loss, full},
 		"no limit":               {&lossy{noImpair: true}, limit, inVain},
 		"a cut and not a loss":   {&lossy{deafness: n1n2}, loss, inVain},
 		"it stays": {&lossy{noHeal: true}, loss, []string{"start", "active", "proof=true", "proof=true", "end",

@@ -71,6 +71,6 @@ func loseSome(about history.Fault, links []cluster.Link, how cluster.Impairment,
 	return &impairLinks{
 		fault: about, links: links, how: how,
 		load:  cluster.Load{Messages: n, Size: 100, Over: 300 * time.Millisecond, Wait: 450 * time.Millisecond},
-		bites: func(a cluster.Arrivals) bool { return a.Messages > 0 && a.Messages < n },
+		bites: func(a cluster.Arrivals) bool { return a.Messages > 0 && a.Messages+a.Late < n },
 	}
 }

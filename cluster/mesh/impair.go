@@ -87,17 +87,19 @@ func (m *Mesh) SendLoad(
 // best way, and any other link only as good as its worst one. A way over which nothing arrives is
 // of no use to the nodes, and does not count.
 func weakerProof(a, b cluster.Arrivals, impaired bool) cluster.Arrivals {
+	unharmed := min(a.Messages+a.Late, b.Messages+b.Late)
 	switch {
 	case a.Messages == 0:
 		return b
 	case b.Messages == 0:
 		return a
 	case impaired:
+		unharmed = max(a.Messages+a.Late, b.Messages+b.Late)
 		a.Messages, a.Fastest = max(a.Messages, b.Messages), min(a.Fastest, b.Fastest)
 	default:
 		a.Messages, a.Fastest = min(a.Messages, b.Messages), max(a.Fastest, b.Fastest)
 	}
-	a.Slowest = max(a.Slowest, b.Slowest)
+	a.Late, a.Slowest = unharmed-a.Messages, max(a.Slowest, b.Slowest)
 	return a
 }
 

@@ -48,6 +48,7 @@ func dualStack(t *testing.T, v4, v6 cluster.Arrivals) *Mesh {
 // A fault is not proved while one family is whole, and not over while one is harmed.
 func TestSendLoad_BothFamilies(t *testing.T) {
 	whole, harmed := cluster.Arrivals{Messages: 10}, cluster.Arrivals{Messages: 7}
+	behind := cluster.Arrivals{Messages: 4, Late: 6}
 	late := cluster.Arrivals{Messages: 10, Fastest: time.Second, Slowest: time.Second}
 	for name, c := range map[string]struct {
 		impaired     bool
@@ -57,6 +58,7 @@ func TestSendLoad_BothFamilies(t *testing.T) {
 		"only IPv6 is harmed":  {true, whole, harmed, whole},
 		"both are harmed":      {true, harmed, harmed, harmed},
 		"only IPv4 is late":    {true, late, whole, cluster.Arrivals{Messages: 10, Slowest: time.Second}},
+		"IPv6 is only behind":  {true, harmed, behind, cluster.Arrivals{Messages: 7, Late: 3}},
 		"IPv6 stays harmed":    {false, whole, harmed, harmed},
 		"IPv6 stays late":      {false, whole, late, late},
 		"IPv6 carries nothing": {false, whole, cluster.Arrivals{}, whole},

@@ -79,6 +79,7 @@ type arrival struct {
 	Nonce string `json:"nonce"`
 	From  string `json:"from"`
 	Tally bool   `json:"tally,omitempty"`
+	Left  int    `json:"left,omitempty"` // how many datagrams of a tallied probe follow
 	Fill  string `json:"fill,omitempty"`
 }
 

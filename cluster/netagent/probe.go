@@ -125,6 +125,9 @@ func (p *udpProber) count(a arrival, took time.Duration) {
 		}
 	}
 	came := p.tallies[a.Nonce][a.From]
+	if came.Messages == 0 || a.Left < came.Late {
+		came.Late = a.Left
+	}
 	came.Add(took)
 	p.tallies[a.Nonce][a.From] = came
 }
@@ -139,15 +142,11 @@ func (p *udpProber) tally(nonce string) map[string]cluster.Arrivals {
 // background.
 func (p *udpProber) send(probe Probe) error {
 	began := time.Now()
-	datagram, err := probe.datagram()
-	if err != nil {
-		return err
-	}
 	around, err := onEachInterface(probe.Around)
 	if err != nil {
 		return err
 	}
-	if err := p.round(datagram, probe.To, around); err != nil {
+	if err := p.round(probe, 0, around); err != nil {
 		return err
 	}
 	go func() {
@@ -156,7 +155,7 @@ func (p *udpProber) send(probe Probe) error {
 			// shorter.
 			time.Sleep(time.Duration(i+1)*probe.Every - time.Since(began))
 			// Later rounds only repeat the first one. An error now has the same effect as a lost datagram.
-			if p.round(datagram, probe.To, around) != nil {
+			if p.round(probe, i+1, around) != nil {
 				return
 			}
 		}
@@ -167,8 +166,11 @@ func (p *udpProber) send(probe Probe) error {
 // filling is the character that makes a datagram as long as requested.
 const filling = "x"
 
-func (p Probe) datagram() ([]byte, error) {
+func (p Probe) datagram(round int) ([]byte, error) {
 	a := arrival{Nonce: p.Nonce, From: p.From, Tally: p.Tally}
+	if p.Tally {
+		a.Left = p.Rounds - 1 - round
+	}
 	b, err := json.Marshal(a)
 	if missing := p.Size - len(b) - len(`,"fill":""`); err == nil && missing > 0 {
 		a.Fill = strings.Repeat(filling, missing)
@@ -193,8 +195,12 @@ func onEachInterface(addresses []netip.AddrPort) (map[netip.AddrPort]bool, error
 	return all, err
 }
 
-func (p *udpProber) round(datagram []byte, ways []netip.AddrPort, around map[netip.AddrPort]bool) error {
-	for _, to := range ways {
+func (p *udpProber) round(probe Probe, round int, around map[netip.AddrPort]bool) error {
+	datagram, err := probe.datagram(round)
+	if err != nil {
+		return err
+	}
+	for _, to := range probe.To {
 		if _, err := p.socket.WriteToUDPAddrPort(datagram, to); err != nil {
 			return fmt.Errorf("cannot send a probe to %v: %w", to, err)
 		}

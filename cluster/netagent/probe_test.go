@@ -50,7 +50,7 @@ func TestProbe_Tally(t *testing.T) {
 	target := netip.AddrPortFrom(netip.MustParseAddr("127.0.0.1"), to.port())
 	probe := Probe{Nonce: "abc", From: "n1", To: []netip.AddrPort{target}, Rounds: 50, Every: time.Millisecond,
 		Size: 1000, Tally: true}
-	datagram, err := probe.datagram()
+	datagram, err := probe.datagram(0)
 	if err != nil || len(datagram) != 1000 {
 		t.Fatalf("a datagram of %d bytes (%v), want 1000", len(datagram), err)
 	}
@@ -65,6 +65,12 @@ func TestProbe_Tally(t *testing.T) {
 	}
 	if took := time.Since(began); took < 45*time.Millisecond {
 		t.Errorf("50 datagrams, one a millisecond, took %v", took)
+	}
+	for _, left := range []int{9, 4, 6} { // jitter may change their order
+		to.count(arrival{Nonce: "some", From: "n1", Left: left}, 0)
+	}
+	if all, some := to.tally("abc")["n1"].Late, to.tally("some")["n1"].Late; all != 0 || some != 4 {
+		t.Errorf("%d and %d datagrams are late, want 0 and 4", all, some)
 	}
 	if got := to.tally("xyz"); len(got) != 0 {
 		t.Errorf("of a nonce that nobody sent came %v", got)

@@ -115,6 +115,7 @@ func (p *prober) load(ctx context.Context, address string, load cluster.Load) cl
 	}
 	counted.mu.Lock()
 	defer counted.mu.Unlock()
+	counted.came.Late = load.Messages - counted.bytes/load.Size
 	return counted.came
 }
 

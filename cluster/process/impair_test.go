@@ -22,6 +22,9 @@ func TestThrottle_Rate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if a := arrived[link]; a.Messages > 0 && a.Messages+a.Late != load.Messages {
+			t.Errorf("%s: %+v, as if %v had lost messages", what, a, link)
+		}
 		if !want(arrived[link].Messages) {
 			t.Errorf("%s: %d of %d messages arrived over %v", what, arrived[link], load.Messages, link)
 		}
