@@ -364,6 +364,16 @@ func TestPicker_EachNodeOnce(t *testing.T) {
 	}
 }
 
+func TestPicker_NamesFirst(t *testing.T) {
+	for seed := range uint64(50) {
+		p := NewPicker(five, fixedLeader("n3"), rand.New(rand.NewPCG(seed, 1)))
+		groups, err := p.Groups(t.Context(), []Group{{OneFollower, "n4"}, {Rest}})
+		if err != nil || len(groups[0]) != 2 || !slices.Contains(groups[0], "n4") || slices.Contains(groups[0], "n3") {
+			t.Fatalf("seed %d: [one-follower, n4] [rest] became %v, %v", seed, groups, err)
+		}
+	}
+}
+
 func TestPicker_EmptyGroup(t *testing.T) {
 	p := NewPicker(five, fixedLeader("n3"), rand.New(rand.NewPCG(1, 1)))
 	_, err := p.Groups(t.Context(), []Group{{"n3"}, {Leader}, {Rest}})

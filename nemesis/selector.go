@@ -225,7 +225,8 @@ func NewPicker(nodes []string, leaders Leadership, random *rand.Rand) *Picker {
 // Targets returns the nodes that each selector chose.
 func (p *Picker) Targets() map[string][]string { return p.targets }
 
-// Groups chooses the nodes of several groups. `rest` comes last, regardless of its position.
+// Groups chooses the nodes of several groups. Regardless of their position, the names of nodes come
+// first, so that no random selector takes those, and `rest` comes last.
 func (p *Picker) Groups(ctx context.Context, groups []Group) ([][]string, error) {
 	chosen := make([][]string, len(groups))
 	if slices.Contains(slices.Concat(groups...), FormerLeader) {
@@ -233,10 +234,19 @@ func (p *Picker) Groups(ctx context.Context, groups []Group) ([][]string, error)
 			return nil, err
 		}
 	}
-	for _, last := range []bool{false, true} {
+	turnOf := func(s Selector) int {
+		switch {
+		case slices.Contains(p.nodes, string(s)):
+			return 0
+		case s == Rest:
+			return 2
+		}
+		return 1
+	}
+	for turn := range 3 {
 		for i, g := range groups {
 			for _, s := range g {
-				if (s == Rest) != last {
+				if turnOf(s) != turn {
 					continue
 				}
 				nodes, err := p.pick(ctx, s)
