@@ -22,6 +22,8 @@ type Exit struct {
 	Words string `json:"words,omitempty"`
 	// Earlier is the first of the errors that it has logged right before Words. It excuses nothing.
 	Earlier string `json:"earlier,omitempty"`
+	// StandsOut is true if Words names no error, but the logs show that it is the cause.
+	StandsOut bool `json:"stands_out,omitempty"`
 	// NoMemory is true if the system killed a process for lack of memory at that time.
 	NoMemory bool `json:"no_memory,omitempty"`
 	// Excuse is why the runtime doubts that the node is to blame.
@@ -88,12 +90,16 @@ func (x Exit) Reason() string {
 	return ""
 }
 
-// FullReason is Reason with the Earlier error, which may set two causes apart.
+// FullReason is Reason with what else may set two causes apart.
 func (x Exit) FullReason() string {
-	if why := x.Reason(); why == "" || x.Earlier == "" {
-		return why
+	why := x.Reason()
+	switch {
+	case why != "" && x.Earlier != "":
+		why += logline.After + x.Earlier
+	case x.StandsOut:
+		why += logline.Unshared
 	}
-	return x.Reason() + logline.After + x.Earlier
+	return why
 }
 
 // UnexpectedExits returns the exits that neither a failing disk nor a change of the members

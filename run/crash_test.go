@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +12,8 @@ import (
 	"schism/checker"
 	"schism/cluster"
 	"schism/cluster/disk"
+	"schism/history"
+	"schism/internal/logline"
 	"schism/internal/testenv"
 	"schism/run/internal/memory"
 )
@@ -233,6 +236,38 @@ func TestRun_HurriesAfterExit(t *testing.T) {
 			wantCrash(t, outcome, "n3 exited unexpectedly")
 			if took := time.Since(began); took < 30*time.Second != short {
 				t.Errorf("the run took %v", took)
+			}
+		})
+	}
+}
+
+// A cluster that several runs share logs elsewhere. A run reads those logs while it goes on.
+func TestRun_LogsOfSharedCluster(t *testing.T) {
+	const line = "loaded snapshot 7"
+	for want, happens := range map[string]func(*memory.Cluster){
+		line + logline.Unshared: func(m *memory.Cluster) { m.Exit("n2", cluster.Exit{Status: "exit status 9", Words: line}) },
+		history.LastLine + line: func(m *memory.Cluster) { m.Refuse("n2") },
+	} {
+		virtually(t, want, func(t *testing.T) {
+			o := inMemory(t)
+			o.Start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+				spec.Dir = t.TempDir()
+				c, err := memory.Start(ctx, on, spec)
+				time.AfterFunc(2*time.Second, func() {
+					for node, last := range map[string]string{"n1": "", "n2": line} {
+						text := strings.Repeat("applied entry 1\n", 100) + last
+						if err := os.WriteFile(spec.LogFile(node), []byte(text), 0o644); err != nil {
+							t.Error(err)
+						}
+					}
+					happens(c.(*memory.Cluster))
+				})
+				return c, err
+			}
+			outcome, _ := mustRun(t.Context(), t, cutLeader(t, "cluster.nodes=3", "checks=[linearizable, recovery]",
+				"workload.duration=4s", "nemesis=[{at: 1s, restart: n2}]"), o)
+			if got := fmt.Sprint(outcome.Result.Anomalies); !strings.Contains(got, want) {
+				t.Errorf("the anomalies are %s", got)
 			}
 		})
 	}

@@ -58,7 +58,7 @@ func (d disks) Outcome(ctx context.Context, node string) (serves bool, said stri
 			if err := d.run.cluster.KillNode(ctx, node); err != nil {
 				return false, "", err
 			}
-			log, err := os.Open(d.run.dir.NodeLog(node))
+			log, err := os.Open(d.run.journal.logFile(node))
 			if err != nil {
 				return false, "", err
 			}

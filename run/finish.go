@@ -167,7 +167,7 @@ func (r *run) mayPause() bool {
 // lastWords returns the line at the end of a node's log that best explains a failure, or "".
 func (r *run) lastWords(node string) string {
 	const end = 4096 // bytes
-	log, err := os.Open(r.dir.NodeLog(node))
+	log, err := os.Open(r.journal.logFile(node))
 	if err != nil {
 		return ""
 	}

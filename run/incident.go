@@ -29,6 +29,7 @@ func (j *journal) incident(i cluster.Incident) {
 		if exit.Expected == "" && (j.expectedRefusal(i) || j.expectedCrash(i)) {
 			return // the history has the refusal, or the failpoint
 		}
+		exit.StandsOut = exit.Signal == 0 && j.standsOut(i.Node, words)
 		e.F, e.Value = history.Exited, history.Encode(exit)
 	}
 	if exit.Signal != 0 && exit.Crashed() && strings.HasPrefix(exit.Status, "exit status") { // as containers say it
@@ -58,6 +59,17 @@ func (j *journal) incident(i cluster.Incident) {
 	if rec := j.recorder.Load(); rec != nil {
 		j.recordIncident(rec, e)
 	}
+}
+
+// standsOut compares the last line of a node with the logs of the others.
+func (j *journal) standsOut(node, line string) bool {
+	var others []string
+	for _, other := range j.s.Nodes() {
+		if other != node {
+			others = append(others, j.logFile(other))
+		}
+	}
+	return logline.StandsOut(line, j.logFile(node), others)
 }
 
 // noteIncident reports whether an incident is the first one with its cause.

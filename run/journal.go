@@ -20,12 +20,21 @@ type journal struct {
 	recorder atomic.Pointer[history.Recorder] // nil until the history begins
 	env      atomic.Pointer[nemesis.Env]      // set before the first fault
 	board    atomic.Pointer[nemesis.Board]    // set while the control ports are in use
+	logs     atomic.Pointer[cluster.Logs]     // set when the cluster has started
 	paused   atomic.Pointer[[]string]         // by the check recovery, which the history does not show
 
 	exited      exitedNodes
 	killsBefore int64       // how many processes the kernel had killed for lack of memory at the start
 	halted      atomic.Bool // schism ended the run early
 	interrupted bool        // the history has an interrupt; only the goroutine of Run uses this
+}
+
+// logFile returns where a node logs now. A run that shares its cluster gets a copy only at its end.
+func (j *journal) logFile(node string) string {
+	if logs := j.logs.Load(); logs != nil {
+		return (*logs).LogFile(node)
+	}
+	return j.dir.NodeLog(node)
 }
 
 // createHistory creates the history, with the nodes that have exited before it.

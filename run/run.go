@@ -268,6 +268,9 @@ func (r *run) start(ctx context.Context) error {
 		r.cluster = nil
 		return fmt.Errorf("%w: %w", hooks.ErrStart, err)
 	}
+	if logs, ok := r.cluster.(cluster.Logs); ok {
+		r.journal.logs.Store(&logs)
+	}
 	system, _ := r.s.Cluster.Options.(systems.Leader)
 	r.watch = observer.New(observer.Config{
 		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(), Layout: layout,

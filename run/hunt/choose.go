@@ -110,6 +110,7 @@ func (h *hunt) drawRun(n int) (one draw.Run, measured chan struct{}, err error) 
 		return draw.Run{}, measured, err
 	}
 	h.state.ignoreIn(one.Scenario)
+	one.Scenario.Expect.Exits = slices.Clone(h.Exits)
 	h.state.allowCrashes(one.Scenario, nil)
 	learned.Moments.plan(one.Scenario)
 	if one.Recipe.Scope == draw.Opening {

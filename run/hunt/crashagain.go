@@ -60,24 +60,15 @@ func (s *State) countCrashes(run *scenario.Scenario, past *history.History) (met
 	return met
 }
 
-// reopen gives an opening its turn back if a crash has kept its run from testing anything. The
-// next run may allow that crash.
-func (h *hunt) reopen(one draw.Run, r *checker.Result, past *history.History) {
-	const mostTimes = 3
-	if r == nil || causes.ErrorPatterns(causes.LastWords(r)) == nil {
-		return
+// crashedEarly reports whether a crash has kept a run from testing anything. The next run may allow
+// that crash.
+func (s *State) crashedEarly(one draw.Run, r *checker.Result, past *history.History) bool {
+	if causes.ErrorPatterns(causes.LastWords(r)) == nil {
+		return false
 	}
 	faults := past.Struck()
 	early := func(x history.Exit) bool {
 		return slices.Contains(causes.LastWords(r), x.FullReason()) && (len(faults) == 0 || x.At < faults[0].Start)
 	}
-	untimed := one.Recipe.Name == draw.Failovers && !h.state.Learned.Leader.Known
-	if !untimed && !slices.ContainsFunc(past.Exits, early) {
-		return
-	}
-	for _, part := range one.Opens {
-		if countOne(&h.reopened, part); h.reopened[part] <= mostTimes {
-			delete(h.state.Learned.Turns, part)
-		}
-	}
+	return one.Recipe.Name == draw.Failovers && !s.Learned.Leader.Known || slices.ContainsFunc(past.Exits, early)
 }

@@ -89,3 +89,15 @@ func TestAllowedErrors(t *testing.T) {
 		}
 	}
 }
+
+// A scenario says with which errors its system exits on purpose.
+func TestHunt_KeepsExpectedExits(t *testing.T) {
+	in := few(t, "name: store\nexpect: {exits: [n1, /lease lost/], allow: [stale-read]}", "kill")
+	one, err := (&hunt{Space: in, o: options(t, 1), state: new(State)}).choose(t.Context(), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Equal(one.Expect.Exits, []string{"/lease lost/"}) || len(one.Expect.Allow) > 0 {
+		t.Errorf("a run expects %+v", one.Expect)
+	}
+}

@@ -52,8 +52,9 @@
 // A run may end at its first anomaly. If that is in its last reads, it does not wait for a stuck
 // system. It may go on after an anomaly that a finding already has (verdicts.go), but it waits only
 // briefly for a node that exits at each start. A run that ends early skips episodes and moments,
-// which get their turn back. So does an opening whose run crashes before its first fault, up to
-// three times: later runs allow the errors of frequent crashes (crashagain.go).
+// which get their turn back. So does an opening or a theme whose run does not start, up to three
+// times. The same holds for an opening whose run crashes before its first fault: later runs allow
+// the errors of frequent crashes (crashagain.go).
 //
 // # How a finding is examined
 //

@@ -279,6 +279,30 @@ func TestLearnRejoins(t *testing.T) {
 	}
 }
 
+// A run that does not start costs no opening and no theme its turn, unless that happens each time.
+func TestHunt_FailedStartKeepsTurn(t *testing.T) {
+	for _, c := range []struct {
+		recipe draw.Recipe
+		turn   string
+		back   int // how often
+	}{
+		{draw.Recipe{Name: "plain-faults", Scope: draw.Opening}, "plain-faults/kill", 3},
+		{draw.Recipe{Name: "long-outage", Scope: draw.Theme}, "long-outage", 3},
+		{draw.Recipe{Name: draw.FullSpeed, Scope: draw.Opening}, "full-speed/append", 0},
+	} {
+		h, back := &hunt{state: new(State)}, 0
+		for range 5 {
+			h.state.Learned.Turns = draw.Turns{c.turn: {}}
+			one := draw.Run{Scenario: new(scenario.Scenario), Recipe: &c.recipe, Opens: []string{c.turn}}
+			h.charge(one, nil, new(history.History), time.Second)
+			back += 1 - len(h.state.Learned.Turns)
+		}
+		if back != c.back {
+			t.Errorf("%s has got its turn back %d times, want %d", c.turn, back, c.back)
+		}
+	}
+}
+
 // Only the leader lists the members. That costs the changes of members, and nothing else.
 func TestHunt_WrongLists(t *testing.T) {
 	in := few(t, store, "kill", "power-loss", "add", "remove", "replace")

@@ -73,7 +73,25 @@ func (h *hunt) charge(one draw.Run, r *checker.Result, past *history.History, to
 			delete(h.state.Learned.Turns, name)
 		}
 	}
-	h.reopen(one, r, past)
+	switch {
+	case r != nil && h.state.crashedEarly(one, r, past):
+		h.reopen(one.Opens...)
+	case r != nil || len(past.Struck()) > 0:
+	case one.Recipe.Scope == draw.Theme:
+		h.reopen(one.Recipe.Name)
+	case one.Recipe.Name != draw.FullSpeed: // that would try the same workload, which may be to blame
+		h.reopen(one.Opens...)
+	}
+}
+
+// reopen gives turns back whose run has tested nothing.
+func (h *hunt) reopen(turns ...string) {
+	const mostTimes = 3
+	for _, turn := range turns {
+		if countOne(&h.reopened, turn); h.reopened[turn] <= mostTimes {
+			delete(h.state.Learned.Turns, turn)
+		}
+	}
 }
 
 func (s *State) account(recipe string) *Account {

@@ -46,7 +46,11 @@ func Runs(
 			t.Version = built.Main.Version // Go derives it from the commit
 		}
 	}
-	t.Version = cmp.Or(p.Version, loggedVersion(dir.NodeLog(node), offset), t.Version)
+	log := dir.NodeLog(node)
+	if logs, ok := c.(cluster.Logs); ok { // it may serve several runs, and log elsewhere
+		log = logs.LogFile(node)
+	}
+	t.Version = cmp.Or(p.Version, loggedVersion(log, offset), t.Version)
 	t.System, t.Name, t.Version = strictyaml.Mask(p.System), strictyaml.Mask(t.Name), strictyaml.Mask(t.Version)
 	return t
 }

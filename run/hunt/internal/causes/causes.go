@@ -17,6 +17,7 @@
 //   - If a node crashes with an error, its last words decide instead, without numbers, paths and
 //     values. Another error is another cause, and the same error is the same cause, unless only one
 //     of the two needs a power loss or a disk error: an error does not say what has damaged a file.
+//     An exit whose last line names no error has another cause than one with an error.
 //   - A finding that needs no fault explains either crashes and outages, or wrong answers.
 //   - If the system has sent a write again, and it took effect twice, the faults do not matter.
 //   - If clients have only seen unanswered writes that vanish, the name of the anomaly and the

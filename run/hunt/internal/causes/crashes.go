@@ -12,9 +12,6 @@ import (
 // A node that crashes often says why. That sets causes apart better than the faults do.
 
 var (
-	// Other last lines may be chance.
-	complaint = lazy.Regexp(`(?i)panic|fatal|err|exception|assert|fail|corrupt|invalid|n[o']t\b|segmentation|` +
-		`unable|unexpected|missing|illegal|mismatch|broken`)
 	// Quoted text after a space is a value. In a line of JSON, it follows a colon.
 	values    = lazy.Regexp(` "[^"]*"| '[^']*'|[\w.-]*[\d/][\w./-]*`)
 	plainWord = lazy.Regexp(`[A-Za-z]{3,}`)
@@ -38,10 +35,11 @@ func LastWords(r *checker.Result) (all []string) {
 const in = "@"
 
 // crashReasons returns the beginning of each node's last words, without numbers, paths and values.
-// It keeps the code of an error, and leaves out the words that name no cause.
-func crashReasons(lastWords []string) (reasons []string) {
+// It keeps the code of an error. Lines that name no cause may be chance, and are returned apart.
+func crashReasons(lastWords []string) (reasons, chance []string) {
 	const enough = 12
 	for _, line := range lastWords {
+		line, standsOut := strings.CutSuffix(line, logline.Unshared)
 		_, first, _ := strings.Cut(line, logline.After)
 		line, _, _ = strings.Cut(line, "; ")
 		line, function := logline.CutPlace(line)
@@ -50,8 +48,9 @@ func crashReasons(lastWords []string) (reasons []string) {
 			reasons = append(reasons, line)
 		} else if logline.Abort(line) != "" { // it may begin with the long signature of a function
 			reasons = append(reasons, strings.Join(words, " "))
-		} else if complaint().MatchString(line) {
-			words = words[:min(len(words), enough)]
+		} else if words = words[:min(len(words), enough)]; !logline.Complains(line) && !standsOut {
+			chance = append(chance, strings.Join(words, " "))
+		} else {
 			if code := errorCode().FindStringSubmatch(line); code != nil {
 				words = append(words, code[1])
 			}
@@ -63,7 +62,7 @@ func crashReasons(lastWords []string) (reasons []string) {
 			reasons = append(reasons, strings.Join(words, " "))
 		}
 	}
-	return reasons
+	return reasons, chance
 }
 
 func wordsOf(line string) []string {
@@ -71,12 +70,21 @@ func wordsOf(line string) []string {
 }
 
 // NameAnError reports whether last words say why a node crashed.
-func NameAnError(lastWords []string) bool { return len(crashReasons(lastWords)) > 0 }
+func NameAnError(lastWords []string) bool {
+	reasons, _ := crashReasons(lastWords)
+	return len(reasons) > 0
+}
 
-// SameCrash compares the last words of two crashes. sure is false unless both name their cause.
+// SameCrash compares the last words of two crashes. sure is false unless one names its cause, and
+// the other has a last line too. Without that rule, a frequent exit that names none would pass for
+// each rarer crash.
 func SameCrash(a, b []string) (same, sure bool) {
-	ours, theirs := crashReasons(a), crashReasons(b)
-	sure = len(ours) > 0 && len(theirs) > 0
+	ours, ourChance := crashReasons(a)
+	theirs, theirChance := crashReasons(b)
+	if Overlap(ours, theirChance) || Overlap(theirs, ourChance) { // it stood out in only one run
+		return true, true
+	}
+	sure = len(ours)+len(theirs) > 0 && len(a) > 0 && len(b) > 0 && !Overlap(ourChance, theirChance)
 	for _, one := range ours {
 		for _, other := range theirs {
 			if one == other && (logline.NamesFunction(one) || strings.Contains(one, in) || !vague().MatchString(one)) {

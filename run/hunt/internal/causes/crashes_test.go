@@ -26,6 +26,12 @@ func TestExplains_Crash(t *testing.T) {
 		{"F> can't start: Unexpected end of file", "F> can't start: no snapshot", "kill", false},
 		{"became follower", "sent a heartbeat", "kill", true},
 		{"became follower", "became follower", "partition", false},
+		{"cannot start", "loaded snapshot 3", "kill", false},
+		{"loaded snapshot 3", "cannot start", "kill", false},
+		{"loaded snapshot 3", "cannot start\nloaded snapshot 5", "kill", true},
+		{"loaded snapshot 3" + logline.Unshared, "loaded snapshot 5" + logline.Unshared, "partition", true},
+		{"loaded snapshot 3" + logline.Unshared, "loaded snapshot 5", "partition", true},
+		{"loaded snapshot 3" + logline.Unshared, "lost the lease" + logline.Unshared, "kill", false},
 		{"panic: index out of range [4]", "panic: slice bounds out of range [4:2]", "kill", true},
 		{"panic: index out of range [4]", nilMap, "kill", false},
 		{"panic: no log\npanic: no lock", "panic: no lock", "partition", true},
@@ -156,6 +162,10 @@ func TestErrorPatterns(t *testing.T) {
 				t.Errorf("%q is wrong about %q", allowed.Allowed, other[1])
 			}
 		}
+	}
+	x := history.Exit{Words: "loaded snapshot 3", StandsOut: true}
+	if got := ErrorPatterns([]string{x.FullReason()}); !(nodes.Exits{Allowed: got}).Allows(x) {
+		t.Errorf("%q does not allow %q", got, x.Words)
 	}
 	if got := ErrorPatterns([]string{null, logline.Segfault, "listening on port 80"}); got != nil {
 		t.Errorf("these words name no cause, but have the patterns %q", got)

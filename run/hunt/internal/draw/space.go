@@ -38,6 +38,8 @@ type Space struct {
 	Base
 	Name  string // of the scenario
 	Leads bool   // the system says who leads
+	// Exits are the errors in expect.exits of the scenario. The system exits with these on purpose.
+	Exits []string
 
 	recipes      []*Recipe
 	combinations []map[string]string // of the settings below vary
@@ -54,12 +56,21 @@ type Space struct {
 
 // fresh are the settings of a run before the hunt chooses any: nothing of what the file orders and
 // expects of a run stays.
-var fresh = []string{"nemesis=[]", "require={}", "expect={verdict: valid}", "workload.duration=24h",
+var fresh = []string{"expect={verdict: valid}", "nemesis=[]", "require={}", "workload.duration=24h",
 	"workload.stop=after-faults"}
 
 // Plain reads the scenario without what a hunt ignores, and so without the mistakes in that.
 func (b Base) Plain() (*scenario.Scenario, error) {
 	return scenario.ParseVariant(b.Path, b.Text, b.Variant, slices.Concat(b.Set, fresh)...)
+}
+
+// exits returns the errors in expect.exits. The names of nodes there belong to the ignored faults.
+func (b Base) exits() []string {
+	s, err := scenario.ParseVariant(b.Path, b.Text, b.Variant, slices.Concat(b.Set, fresh[1:])...)
+	if err != nil { // a hunt ignores the mistakes in expect
+		return nil
+	}
+	return filter(s.Expect.Exits, func(entry string) bool { return !slices.Contains(s.Nodes(), entry) })
 }
 
 // Survey finds out what can vary, by asking scenario.Parse about each setting and each fault. It
@@ -96,6 +107,7 @@ func (s *Space) surveySettings() error {
 			"name their manifests in cluster.kubernetes.manifests instead", namespace)
 	}
 	s.Name = strings.TrimSuffix(plain.Name, "-"+s.Variant) // parse adds it
+	s.Exits = s.exits()
 	for _, c := range plain.Combinations() {
 		s.combinations = append(s.combinations, c.Choice)
 		s.varied = slices.AppendSeq(s.varied, maps.Keys(c.Choice))
