@@ -39,7 +39,9 @@ func StandsOut(line, own string, others []string) bool {
 	}
 	kind := Kind(line)
 	part := slices.MaxFunc(strings.Split(kind, Wildcard), func(a, b string) int { return len(a) - len(b) })
-	alike := func(other string) bool { return strings.Contains(other, part) && Kind(strings.TrimSpace(other)) == kind }
+	alike := func(other string) bool {
+		return strings.Contains(other, part) && Kind(strings.TrimSpace(other)) == kind
+	}
 	return len(theirs) >= enoughLines && !slices.ContainsFunc(theirs, alike)
 }
 
