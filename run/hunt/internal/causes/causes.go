@@ -275,13 +275,14 @@ func (f Finding) typical() []string {
 
 // Suspects returns the findings of which f, at index i, may be only another symptom. While its
 // needs are unknown, each of its runs has theirs. Later, they came first and need the same faults,
-// or they show its anomaly with a part of its faults.
+// or they show its anomaly with a part of its faults. A crash with another error is none of them.
 func (fs Findings) Suspects(f Finding, i int) []int {
 	var all []int
 	for k, other := range fs.All {
 		lacks := func(n int) bool { return fs.Seen(n) == nil || !Subset(other.Needs, fs.Seen(n).Has) }
-		switch {
+		switch same, sure := SameCrash(other.LastWords, f.LastWords); {
 		case !other.known() || !other.mayLeadTo(f.Anomalies[0]):
+		case sure && !same && f.Anomalies[0] == checker.CrashedNode && other.Anomalies[0] == checker.CrashedNode:
 		case !f.known() && !slices.ContainsFunc(f.Runs, lacks), f.known() && k < i && sameNeeds(other, f),
 			f.known() && other.partOf(f):
 			all = append(all, k)

@@ -15,8 +15,9 @@ var (
 	// Quoted text after a space is a value. In a line of JSON, it follows a colon.
 	values    = lazy.Regexp(` "[^"]*"| '[^']*'|[\w.-]*[\d/][\w./-]*`)
 	plainWord = lazy.Regexp(`[A-Za-z]{3,}`)
-	// Some programs have one message for all causes, and a number for each.
-	errorCode = lazy.Regexp(`\b(?:error |(?:errno|code)[:=]? ?)(-?\d{1,5})(?:$|[\s,)])`)
+	// Some programs have one message for all causes, and a number for each. A negative one after a
+	// colon is such a code too.
+	errorCode = lazy.Regexp(`\b(?:error |(?:errno|code|ret|rc)[:=]? ?|: -)(-?\d{1,5})(?:$|[\s,)])`)
 	// Any bug can end like this. A wrong index or pointer also fails in other words at each place
 	// that uses it.
 	vague      = lazy.Regexp(`runtime error|NullPointer|Segmentation fault`)

@@ -3,6 +3,7 @@ package causes
 import (
 	"strings"
 	"testing"
+	"unicode"
 
 	"schism/checker"
 	"schism/checker/nodes"
@@ -85,6 +86,19 @@ func TestCause_SameErrorOtherDamage(t *testing.T) {
 	}
 }
 
+// A crash with an error of its own is no symptom of another one, although it has those faults.
+func TestSuspects_OtherError(t *testing.T) {
+	own, kill := []string{checker.CrashedNode}, []string{"kill"}
+	known := Finding{Anomalies: own, Shows: own, LastWords: []string{"fatal: no log"}, Needs: kill, Stage: 1}
+	fs := Findings{All: []Finding{known}, Seen: func(int) *Sighting { return &Sighting{Has: kill} }}
+	for words, want := range map[string]int{"fatal: no lock": 0, "": 1} {
+		f := Finding{Anomalies: own, Runs: []int{2}, LastWords: strings.FieldsFunc(words, unicode.IsControl)}
+		if got := fs.Suspects(f, 1); len(got) != want {
+			t.Errorf("a crash with the words %q may repeat %v", words, got)
+		}
+	}
+}
+
 // Programs in C and C++ crash with a signal.
 func TestSameCrash_Signals(t *testing.T) {
 	const abort, segfault = 6, 11
@@ -111,6 +125,9 @@ func TestSameCrash_Signals(t *testing.T) {
 		{exit(abort, "fatal: raft error -10"), exit(abort, "fatal: raft error -10"), true, true},
 		{exit(abort, "fatal: raft error -10"), exit(abort, "fatal: raft error -22"), false, true},
 		{exit(abort, "[critical] failed with code 5 at 7"), exit(abort, "[critical] failed with code 5 at 9"), true, true},
+		{exit(0, "cannot start: -2"), exit(0, "cannot start: -1"), false, true},
+		{exit(0, "init failed, ret 1"), exit(0, "init failed, ret 14"), false, true},
+		{exit(0, "no such entry in the invalid log: 7"), exit(0, "no such entry in the invalid log: 9"), true, true},
 		{exit(0, "ERROR 4711 no log"), exit(0, "ERROR 4712 no log"), true, true},
 		{exit(0, "error 10:31:07 no log"), exit(0, "error 11:02:44 no log"), true, true},
 		{exit(abort, "dial failed"), assertion("term > 0"), false, false},
@@ -145,6 +162,8 @@ func TestErrorPatterns(t *testing.T) {
 		{"fatal: the store failed with error -2 at 5", "fatal: the store failed with error -2 at 7"},
 		{"fatal: error 5 in the log", "fatal: error 5 in the log"},
 		{"fatal: error 5 in the index", "fatal: error 5 in the index"},
+		{"cannot start n1: -2", "cannot start n2: -2"},
+		{"cannot start n1: -22", "cannot start n2: -22"},
 		{"fatal: no peer", "fatal: no peer; see the log"},
 		{"fatal: no peer has the entry", "fatal: no peer has the entry"},
 		{"ERROR cannot start 1; after: ERROR a gap at 7", "ERROR cannot start 2; after: ERROR a gap at 9"},
