@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"schism/internal/lazy"
 )
@@ -22,38 +23,39 @@ func Complains(line string) bool { return complaint().MatchString(line) }
 // Unshared follows the last line of a program if StandsOut holds for it.
 const Unshared = "; the other nodes have not logged that"
 
-// enoughLines is the length from which a log is taken for more than a greeting.
-const enoughLines = 50
-
-// StandsOut reports whether the last line of a node shows why it has exited, although it names no
-// error. Some systems exit on purpose, for example after they have received a snapshot. Such a
-// line is no chance if the node logs much, and the other nodes have lately logged none of its kind.
-// own and others are the paths of the logs.
+// StandsOut reports whether the last line of a node shows why it has just exited, although it names
+// no error. Some systems exit on purpose, for example after they have received a snapshot. Such a
+// line is no chance if it is new, and the other nodes have lately logged none of its kind. own and
+// others are the paths of the logs.
 func StandsOut(line, own string, others []string) bool {
-	if line == "" || Complains(line) || farewell().MatchString(line) || len(recent(own)) < enoughLines {
+	const fresh = 2 * time.Second
+	info, err := os.Stat(own)
+	if err != nil || time.Since(info.ModTime()) > fresh || line == "" || Complains(line) || farewell().MatchString(line) {
 		return false
 	}
-	var theirs []string
-	for _, path := range others {
-		theirs = append(theirs, recent(path)...)
-	}
-	kind := Kind(line)
+	kind, compared := Kind(line), false
 	part := slices.MaxFunc(strings.Split(kind, Wildcard), func(a, b string) int { return len(a) - len(b) })
-	alike := func(other string) bool {
-		return strings.Contains(other, part) && Kind(strings.TrimSpace(other)) == kind
+	for _, path := range others {
+		text, err := recent(path)
+		compared = compared || err == nil // a spare has no log
+		for other := range strings.Lines(text) {
+			if strings.Contains(other, part) && Kind(strings.TrimSpace(other)) == kind {
+				return false
+			}
+		}
 	}
-	return len(theirs) >= enoughLines && !slices.ContainsFunc(theirs, alike)
+	return compared
 }
 
-// recent returns the last lines of a log, or none if it cannot be read.
-func recent(path string) []string {
+// recent returns the end of a log, without colours.
+func recent(path string) (string, error) {
 	const most = 1 << 20 // bytes
 	f, err := os.Open(path)
 	if err != nil {
-		return nil
+		return "", err
 	}
 	defer f.Close()
 	size, _ := f.Seek(0, io.SeekEnd)
-	text, _ := io.ReadAll(io.NewSectionReader(f, max(0, size-most), most))
-	return slices.Collect(strings.Lines(WithoutColours(string(text))))
+	text, err := io.ReadAll(io.NewSectionReader(f, max(0, size-most), most))
+	return WithoutColours(string(text)), err
 }

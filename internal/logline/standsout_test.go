@@ -5,33 +5,45 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestStandsOut(t *testing.T) {
-	busy := strings.Repeat("\x1b[44m applied entry 7 \x1b[0m\r\n", enoughLines)
-	const loaded = "loaded the snapshot 12"
+	const loaded, earlier = "loaded the snapshot 12", "\x1b[44m loaded the snapshot 3 \x1b[0m\r\n"
+	busy := strings.Repeat("applied entry 7\n", 100)
 	for name, c := range map[string]struct {
-		before, line, other string
-		want                bool
+		line   string
+		age    time.Duration
+		others []string
+		want   bool
 	}{
-		"only this node logs it":     {busy, loaded, busy, true},
-		"another one did long ago":   {busy, loaded, "loaded the snapshot 3\n" + strings.Repeat(busy, 1000), true},
-		"another one has just":       {busy, loaded, "loaded the snapshot 3\n" + busy, false},
-		"all log it all the time":    {busy, "applied entry 8", busy, false},
-		"its real log is elsewhere":  {"starting\n", loaded, busy, false},
-		"the others log too little":  {busy, loaded, "starting\n", false},
-		"a farewell after any error": {busy, "the server has stopped", busy, false},
-		"an error needs no help":     {busy, "cannot load the snapshot", busy, false},
+		"only this node logs it":     {loaded, time.Second, []string{busy, ""}, true},
+		"another one did long ago":   {loaded, 0, []string{earlier + strings.Repeat(busy, 1000)}, true},
+		"another one has lately":     {loaded, 0, []string{busy, earlier + busy}, false},
+		"it is old":                  {loaded, 3 * time.Second, []string{busy}, false},
+		"no other node has a log":    {loaded, 0, nil, false},
+		"a farewell after any error": {"the server has stopped", 0, []string{busy}, false},
+		"an error needs no help":     {"cannot load the snapshot", 0, []string{busy}, false},
 	} {
-		dir := t.TempDir()
-		own, other := filepath.Join(dir, "own"), filepath.Join(dir, "other")
-		for path, text := range map[string]string{own: c.before + c.line + "\n", other: c.other} {
-			if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		synctest.Test(t, func(t *testing.T) {
+			write := func(text string) string {
+				path := filepath.Join(t.TempDir(), "log")
+				if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+					t.Fatal(err)
+				}
+				return path
+			}
+			own, others := write(c.line), []string{filepath.Join(t.TempDir(), "of a spare")}
+			for _, text := range c.others {
+				others = append(others, write(text))
+			}
+			if err := os.Chtimes(own, time.Time{}, time.Now().Add(-c.age)); err != nil {
 				t.Fatal(err)
 			}
-		}
-		if StandsOut(c.line, own, []string{other, filepath.Join(dir, "of a spare")}) != c.want {
-			t.Errorf("%s: it stands out: %t", name, !c.want)
-		}
+			if StandsOut(c.line, own, others) != c.want {
+				t.Errorf("%s: it stands out: %t", name, !c.want)
+			}
+		})
 	}
 }
