@@ -34,9 +34,13 @@ func (n *Nemesis) Supervise(ctx context.Context) (hopeless string) {
 func (e *Env) revive(ctx context.Context, node string) (tried bool) {
 	_ = e.down.change(nil, 0, func(held, _ []string) error {
 		_, exited := e.exited.Load(node) // the end of a fault may have just started it
-		if tried = exited && !slices.Contains(held, node) && !e.Roster.MayExit(node); !tried {
+		if !exited || slices.Contains(held, node) || e.Roster.MayExit(node) {
 			return nil
 		}
+		if up, _ := e.running(ctx, node); up { // the end of the run has started it
+			return nil
+		}
+		tried = true
 		return e.start(ctx, node)
 	})
 	return tried

@@ -244,8 +244,9 @@ func TestRun_HurriesAfterExit(t *testing.T) {
 // A cluster that several runs share logs elsewhere. A run reads those logs while it goes on.
 func TestRun_LogsOfSharedCluster(t *testing.T) {
 	const line = "loaded snapshot 7"
+	exit := cluster.Exit{Status: "exit status 9", Words: line}
 	for want, happens := range map[string]func(*memory.Cluster){
-		line + logline.Unshared: func(m *memory.Cluster) { m.Exit("n2", cluster.Exit{Status: "exit status 9", Words: line}) },
+		line + logline.Unshared: func(m *memory.Cluster) { m.Exit("n2", exit) },
 		history.LastLine + line: func(m *memory.Cluster) { m.Refuse("n2") },
 	} {
 		virtually(t, want, func(t *testing.T) {

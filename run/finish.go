@@ -38,6 +38,9 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { r.log.Printf("interrupted; next: check") })()
 	restorer{r.base, r.journal, r.wallClocks()}.restore(ctx, r.watch.Present())
+	if r.supervises() {
+		defer r.superviseToEnd(asked)()
+	}
 	if r.o.Hunt.Hurry > 0 {
 		go r.leaveAfterExit(asked, leave)
 	}
@@ -148,7 +151,7 @@ func (r *run) end(ctx context.Context, last *final.Reader) health.End {
 			was, _ := r.unavailable(ctx)
 			return was && !others
 		}),
-		MayPause: r.mayPause(),
+		MayPause: r.mayPause(), Supervised: r.supervises,
 		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),
 		Kind:     r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Unused: r.kind().New(unused),
 		Dial: r.clients.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.clients.size,

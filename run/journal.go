@@ -26,6 +26,7 @@ type journal struct {
 	exited      exitedNodes
 	killsBefore int64       // how many processes the kernel had killed for lack of memory at the start
 	halted      atomic.Bool // schism ended the run early
+	hopeless    atomic.Bool // a supervised node exits again after each start
 	interrupted bool        // the history has an interrupt; only the goroutine of Run uses this
 }
 

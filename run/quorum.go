@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"schism/clock"
 	"schism/cluster"
@@ -11,8 +12,11 @@ import (
 )
 
 // quorumLost reports whether so many nodes have exited by themselves that no majority is left, or
-// no node for clients. A node that a fault will start again when it ends still counts as available.
+// no node for clients. A node that a fault or the supervisor will start again counts as available.
 func (r *run) quorumLost(ctx context.Context) bool {
+	if r.supervises() {
+		return false
+	}
 	left := func(node string) bool {
 		if env := r.journal.env.Load(); !r.journal.exited.has(node) || env != nil && env.KeepsDown(node) {
 			return true
@@ -28,6 +32,7 @@ func (r *run) quorumLost(ctx context.Context) bool {
 func (r *run) guardNodes(ctx context.Context, faults *nemesis.Nemesis, stop func()) {
 	if r.s.Cluster.Supervise {
 		if node := faults.Supervise(ctx); node != "" {
+			r.journal.hopeless.Store(true)
 			r.journal.halt("because " + node + " exits again after each start")
 			stop()
 		}
@@ -39,4 +44,19 @@ func (r *run) guardNodes(ctx context.Context, faults *nemesis.Nemesis, stop func
 		r.journal.halt("because too many nodes are down and no fault starts them again")
 		stop()
 	})
+}
+
+// supervises reports whether nodes that exit still start again.
+func (r *run) supervises() bool { return r.s.Cluster.Supervise && !r.journal.hopeless.Load() }
+
+// superviseToEnd starts the nodes again that exit after the faults, until stop is called. Many
+// systems exit when a partition has healed.
+func (r *run) superviseToEnd(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var supervisor sync.WaitGroup
+	supervisor.Go(func() {
+		n := nemesis.Nemesis{Env: r.journal.env.Load(), Announce: r.log.Event}
+		r.journal.hopeless.Store(n.Supervise(ctx) != "")
+	})
+	return func() { cancel(); supervisor.Wait() }
 }

@@ -54,6 +54,30 @@ func TestRun_Supervise(t *testing.T) {
 	}
 }
 
+// Nodes exit when the faults are over, right before the last reads.
+func TestRun_SuperviseToEnd(t *testing.T) {
+	for supervise, want := range map[string]checker.Verdict{"true": checker.Valid, "false": checker.Unknown} {
+		virtually(t, supervise, func(t *testing.T) {
+			o, nodes := inMemory(t), new(memory.Cluster)
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { nodes = m; return m })
+			o.Progress = when{t: t, text: "after the last fault every node is ready", do: func() {
+				time.AfterFunc(time.Microsecond, func() {
+					for _, node := range []string{"n1", "n2"} {
+						nodes.Exit(node, cluster.Exit{Status: "exit status 1", Words: "the lease has expired"})
+					}
+				})
+			}}
+			s := cutLeader(t, "cluster.nodes=3", "cluster.system=plain-memory", "cluster.supervise="+supervise,
+				"checks=[linearizable, recovery]", "nemesis=[{at: 1s, restart: n3}]", "expect.exits=[/lease/]")
+			outcome, h := mustRun(t.Context(), t, s, o)
+			wantVerdict(t, outcome.Result, want, "")
+			if len(h.Exits) != 2 {
+				t.Errorf("%d nodes have exited, want 2", len(h.Exits))
+			}
+		})
+	}
+}
+
 func TestRun_SuperviseGivesUp(t *testing.T) {
 	virtually(t, "", func(t *testing.T) {
 		o := inMemory(t)

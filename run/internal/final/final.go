@@ -90,7 +90,7 @@ func (r *Reader) holding() []string { return r.Observer.Layout.Holding(r.Observe
 // ends, so do the waits and the reads. An error comes from writing the history.
 func (r *Reader) Read(ctx context.Context, process history.Process) error {
 	r.Free, r.Began = process, clock.Now(ctx)
-	alive, cancel := context.WithCancelCause(ctx) // ends when the majority is lost: nothing starts nodes from here on
+	alive, cancel := context.WithCancelCause(ctx) // ends when the majority is lost
 	defer cancel(nil)
 	go wait.Once(alive, func() bool { return r.QuorumLost(alive) }, func() { cancel(errTooFewLeft) })
 	pending.Next(ctx, "the nodes to recover")

@@ -35,6 +35,8 @@ type End struct {
 	// MayPause lets it pause nodes, so that writes depend on the others.
 	MayPause bool
 	Failover time.Duration // how long the system needs to replace its leader; 0: unknown
+	// Supervised reports whether nodes start again after an exit. A disturbed run then waits a while.
+	Supervised func() bool
 
 	Kind      workload.Kind
 	Generator workload.Generator
@@ -156,7 +158,7 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 			strings.TrimPrefix(failures[0].node+": "+failures[0].why, ": ")))
 		var doubt string
 		switch {
-		case p.Disturbed():
+		case p.Disturbed() && (!p.Supervised() || p.last || had >= limit/4):
 			doubt = "the run was disturbed"
 		case ctx.Err() != nil:
 			doubt = "the run was interrupted, so it may only be slow"
