@@ -56,8 +56,10 @@ type Space struct {
 
 // fresh are the settings of a run before the hunt chooses any: nothing of what the file orders and
 // expects of a run stays.
-var fresh = []string{"expect={verdict: valid}", "nemesis=[]", "require={}", "workload.duration=24h",
-	"workload.stop=after-faults"}
+var (
+	unscheduled = []string{"nemesis=[]", "require={}", "workload.duration=24h", "workload.stop=after-faults"}
+	fresh       = append([]string{"expect={verdict: valid}"}, unscheduled...)
+)
 
 // Plain reads the scenario without what a hunt ignores, and so without the mistakes in that.
 func (b Base) Plain() (*scenario.Scenario, error) {
@@ -66,7 +68,7 @@ func (b Base) Plain() (*scenario.Scenario, error) {
 
 // exits returns the errors in expect.exits. The names of nodes there belong to the ignored faults.
 func (b Base) exits() []string {
-	s, err := scenario.ParseVariant(b.Path, b.Text, b.Variant, slices.Concat(b.Set, fresh[1:])...)
+	s, err := scenario.ParseVariant(b.Path, b.Text, b.Variant, slices.Concat(b.Set, unscheduled)...)
 	if err != nil { // a hunt ignores the mistakes in expect
 		return nil
 	}
