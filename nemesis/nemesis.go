@@ -285,12 +285,19 @@ func (n *Nemesis) picker(step *Step, random *rand.Rand) *Picker {
 	p.steps, p.offers, p.length = &n.Env.chosen, n.Env.Offers, step.fixedLength()
 	p.within(n.Env.Layout, step)
 	p.prefer(n.Env.roster(), step)
-	if step.Fault != nil {
-		if kind, _ := Find(step.Fault.Kind()); kind.Form.Class == StopsNodes || slices.Contains(kind.Effects(), "kill") {
-			p.up = n.Env.down.free
-		}
+	if step.needsLiveNode() {
+		p.up = n.Env.down.free
 	}
 	return p
+}
+
+// needsLiveNode reports whether the step asks its node, or stops it.
+func (s *Step) needsLiveNode() bool {
+	if s.Fault == nil {
+		return s.Ask != nil
+	}
+	kind, _ := Find(s.Fault.Kind())
+	return kind.Form.Class == StopsNodes || slices.Contains(kind.Effects(), "kill")
 }
 
 // apply brings the fault into effect and measures its effect. struck is false if it could not be

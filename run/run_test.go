@@ -287,12 +287,13 @@ func TestRun_Seed(t *testing.T) {
 	})
 }
 
-// A kill of one-follower passes over a follower that is down, whatever the seed.
-func TestRun_KillsALiveFollower(t *testing.T) {
+// An ask and a kill of one-follower pass over a follower that is down, whatever the seed.
+func TestRun_PicksALiveFollower(t *testing.T) {
 	for _, seed := range []string{"1", "2", "3", "4"} {
 		virtually(t, seed, func(t *testing.T) {
 			s := cutLeader(t, "seed="+seed,
-				"nemesis=[{at: 1s, sequence: [{kill: [n2, n3], meanwhile: [{kill: one-follower, for: 100ms}]}]}]")
+				"nemesis=[{at: 1s, sequence: [{kill: [n2, n3], meanwhile: ["+
+					"{ask: {f: write, key: x, at: one-follower, expect: ok}}, {kill: one-follower, for: 100ms}]}]}]")
 			outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
 			wantVerdict(t, outcome.Result, checker.Valid, "")
 		})
