@@ -1,25 +1,35 @@
-# The power fails right after a lone write, before the followers hear that it is committed, and they
-# go on without the leader. It shows an fsync that waits for the commit, or for the next write.
+# The power fails right after a lone write that a bare majority has. One of these nodes then goes on
+# with the others. It shows an fsync that comes after the answer, at the leader or at a follower.
 weight: 2
-needs: [elections]
+needs: [elections, odd-nodes]
 set: {workload: {name: register, mix: {read: 1, write: 1}}}
 times: 2
 steps:
-  - delay: {by: $lag(0.5), links: leader->rest}
-    name: slow
+  - kill: minority
+    name: behind
     meanwhile:
-      - load: 0/s
+      - {until: written, within: $patience}
+      - ask: {f: read, key: x, at: leader, name: old}
+      - ask: {f: read, key: x, at: $(leader|one-follower), name: witness}
+      - load: 0/s # an fsync may wait for the next write
         name: quiet
         meanwhile:
-          - wait: $lag(1) # the clients' last writes are committed
-          - ask: {f: write, key: alone, at: nodes of slow}
-          - power-loss: all
-            name: dark
+          - delay: {by: $lag(0.33), links: nodes of old->rest} # or for the news of the commit
+            name: late
             meanwhile:
-              - end: slow
-              - partition: [nodes of slow, rest]
+              - slow-disk: {at: nodes of witness, by: $lag(0.75)}
+                name: slow
                 meanwhile:
-                  - {end: dark}
-                  - {end: quiet}
-                  - {until: leader changed, within: $patience}
-                  - ask: {f: read, key: alone, at: leader}
+                  - ask: {f: write, key: alone, at: nodes of old, timeout: 10s}
+                  - power-loss: all
+                    name: dark
+                    meanwhile:
+                      - {end: slow}
+                      - {end: late}
+                      - partition: [[nodes of witness, nodes of behind], rest]
+                        meanwhile:
+                          - {end: dark}
+                          - {end: behind}
+                          - {end: quiet}
+                          - {until: written, within: $patience}
+                          - ask: {f: read, key: alone, at: leader}
