@@ -18,17 +18,18 @@ const lastKinds, mostErrors = 4, 4
 // Ending is a kind of line at the end of a log. Line is its last one, and Kind.Inside their number.
 type Ending struct {
 	Line
-	Error bool // it reads like an error or a warning
+	Error    bool  // it reads like an error or a warning
+	previous int64 // the offset of the line of its kind before that
 }
 
 var trouble = lazy.Regexp(`(?i)\b(e(rr|rror|rro)|wa?rn|warning|fatal|ftl|crit\w*|emerg?|panic\w*|fail\w*|cannot|` +
 	`can't|could not|unable|corrupt\w*|invalid|segmentation|abort\w*|assert\w*|\w*exception)\b|\w(?-i:Error)\b`)
 
-// MostRepeated returns the error that the end of a log repeats most, and that still comes after an
-// offset. ok is false without one.
+// MostRepeated returns the error that the end of a log repeats most, and that still comes twice
+// after an offset. A single one may only answer schism's last test of a port. ok is false without one.
 func MostRepeated(end []Ending, from int64) (most Line, ok bool) {
 	for _, e := range end {
-		if e.Error && e.Offset >= from && e.Kind.Inside > 1 && (!ok || e.Kind.Inside >= most.Kind.Inside) {
+		if e.Error && e.previous >= from && e.Kind.Inside > 1 && (!ok || e.Kind.Inside >= most.Kind.Inside) {
 			most, ok = e.Line, true
 		}
 	}
@@ -75,15 +76,16 @@ func endings(dir fs.FS, node string, nodes []string) []Ending {
 	if log == nil {
 		return nil
 	}
-	last := make(map[*Kind]Line)
+	last := make(map[*Kind]Ending)
 	for offset, text := range r.lines(part{node: node, from: max(0, log.Size()-endBytes), to: log.Size()}) {
 		kind := r.kind(text)
 		kind.Inside++
-		last[kind] = Line{Node: node, Text: text, Kind: kind, Offset: offset}
+		last[kind] = Ending{Line: Line{Node: node, Text: text, Kind: kind, Offset: offset}, previous: last[kind].Offset}
 	}
 	var all []Ending
-	for _, l := range last {
-		all = append(all, Ending{l, trouble().MatchString(l.Text)})
+	for _, e := range last {
+		e.Error = trouble().MatchString(e.Text)
+		all = append(all, e)
 	}
 	slices.SortFunc(all, inOrder)
 	return all

@@ -103,12 +103,15 @@ func TestNewErrors(t *testing.T) {
 	}
 }
 
-// The most frequent error does not count if it has ended with the fault.
+// The most frequent error does not count if it has ended with the fault, or comes only once more.
 func TestCalmed(t *testing.T) {
 	var text, stamps []byte
-	for i, line := range strings.Split("dial failed|dial failed|dial failed|load failed|running|load failed", "|") {
+	const log = "probe failed|probe failed|probe failed|probe failed|dial failed|dial failed|dial failed|" +
+		"load failed|running|load failed|probe failed"
+	seconds := []int{0, 0, 0, 0, 20, 40, 50, 60, 80, 100, 110}
+	for i, line := range strings.Split(log, "|") {
 		text = fmt.Appendln(text, line)
-		stamps = fmt.Appendln(stamps, i*20_000_000, len(text), "n1")
+		stamps = fmt.Appendln(stamps, seconds[i]*1_000_000, len(text), "n1")
 	}
 	dir, nodes := fstest.MapFS{File: {Data: stamps}, "nodes/n1/n1.log": {Data: text}}, []string{"n1"}
 	for fault, want := range map[time.Duration]string{0: "dial failed", 30: "load failed", 100: ""} {
