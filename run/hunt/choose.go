@@ -92,7 +92,10 @@ func (h *hunt) drawRun(n int) (one draw.Run, measured chan struct{}, err error) 
 		maps.Copy(l.Turns, learned.Turns)
 		l.Startup, l.Slower, l.Seconds = learned.Startup, learned.Slower, h.state.secondsOfTurns()
 		l.Leader, l.Moments = draw.Leadership(learned.Leader), learned.Moments.due(h.Shard)
-		l.Ease, l.Pace, l.Without = learned.Ease, draw.Pace(learned.Pace), append(h.avoided(n, random), futile...)
+		l.Ease, l.Pace, l.Without, l.Avoided = learned.Ease, draw.Pace(learned.Pace), futile, h.avoided(n, random)
+		if len(h.state.Known) > 0 && !h.state.lasts(h.state.For/2) { // not even for a theme: see avoided
+			l.Without = slices.Concat(futile, l.Avoided)
+		}
 		l.Failing, l.Running, measured = learned.Failing, maps.Clone(h.openings), h.measured
 	})
 	if shunned {

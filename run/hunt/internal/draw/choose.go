@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -61,17 +62,42 @@ func (s *Space) Draw(l Lessons, seed uint64, n int) (run Run, err error) {
 		scopes = []Scope{Opening, Theme, Quick}
 	}
 	for _, scope := range scopes {
-		run.Recipe, err = d.writer().choose(scope, func(r *Recipe) (err error) {
-			d.opened = new([]string)
-			run.Scenario, err = d.turnOf(r)
-			run.Opens = *d.opened
-			return err
-		})
+		if scope == Theme && len(d.lessons.Avoided) > 0 && s.waits(Theme, l.Turns) {
+			run, err = d.newTheme()
+		} else {
+			run, err = d.next(scope)
+		}
 		if !errors.Is(err, ErrUnfit) {
 			break
 		}
 	}
 	return run, err
+}
+
+// next returns a run of the recipe that has the next turn in a scope.
+func (d draft) next(scope Scope) (run Run, err error) {
+	run.Recipe, err = d.writer().choose(scope, func(r *Recipe) (err error) {
+		d.opened = new([]string)
+		run.Scenario, err = d.turnOf(r)
+		run.Opens = *d.opened
+		return err
+	})
+	return run, err
+}
+
+// newTheme gives a theme its first turn, and prefers one without the faults that the run avoids.
+// Most themes need a cut and a kill. If they waited for a run that avoids neither, a few findings
+// would leave all turns to the same few themes.
+func (d draft) newTheme() (Run, error) {
+	turns, trial := d.lessons.Turns, d
+	trial.lessons.Turns = maps.Clone(turns)
+	if run, err := trial.next(Theme); err == nil && turns[run.Recipe.Name].Due < firstRound {
+		maps.DeleteFunc(trial.lessons.Turns, func(_ string, t Turn) bool { return t.Unfit != "" }) // those still wait
+		maps.Copy(turns, trial.lessons.Turns)
+		return run, nil
+	}
+	d.lessons.Avoided = nil
+	return d.next(Theme)
 }
 
 // turnOf is wholeRun, but the first turn of a theme gets the smallest cluster if that suits it. It

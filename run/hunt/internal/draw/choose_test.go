@@ -172,3 +172,35 @@ func TestDraw_FirstTurns(t *testing.T) {
 		t.Errorf("a later run has such a workload: %t; a later theme has more nodes: %t", hidden, large)
 	}
 }
+
+// Findings that need common faults must not keep the themes from their first turns. Those without
+// such faults come first, and no later turn has them.
+func TestDraw_AvoidedFaults(t *testing.T) {
+	s, avoided := surveyed(t, store), []string{"partition", "one-way", "cut", "delay"}
+	themes := func(l Lessons) (first, later []Run) {
+		for _, one := range firstRuns(t, s, l, 140) {
+			if slices.ContainsFunc(first, func(r Run) bool { return r.Recipe == one.Recipe }) {
+				later = append(later, one)
+			} else if one.Recipe.Scope == Theme {
+				first = append(first, one)
+			}
+		}
+		return first, later
+	}
+	meets := func(r Run) bool {
+		return slices.ContainsFunc(r.Nemesis.Faults(0), func(p nemesis.Planned) bool {
+			return slices.Contains(avoided, p.What.Fault.Kind())
+		})
+	}
+	usual, _ := themes(Lessons{})
+	first, later := themes(Lessons{Avoided: avoided})
+	if len(first) < len(usual) {
+		t.Errorf("%d themes have had a turn, instead of %d", len(first), len(usual))
+	}
+	if i := slices.IndexFunc(first, meets); i < 10 {
+		t.Errorf("the first theme with such a fault has the place %d", i)
+	}
+	if len(later) == 0 || len(filter(later, meets)) > 1 { // one run finds that no theme waits any more
+		t.Errorf("%d of %d later turns have such a fault", len(filter(later, meets)), len(later))
+	}
+}

@@ -57,7 +57,7 @@ func (s *Space) newDraft(l Lessons, seed uint64, n int) (d *draft, err error) {
 	// Disks that can fail make the whole run slower, so only half of the groups have them.
 	d.withDisks = ofGroup.IntN(2) == 0 || len(d.kinds) == 0
 	if len(d.faultKinds(d.withDisks)) == 0 {
-		d.lessons.Without = nil
+		d.lessons.Without, d.lessons.Avoided = nil, nil
 	}
 	return d, nil
 }
@@ -110,7 +110,8 @@ func (d *draft) faultKinds(withDisks bool) []nemesis.Kind {
 }
 
 func (d *draft) excludes(kind string) bool {
-	return slices.Contains(d.Without, kind) || slices.Contains(d.lessons.Without, kind)
+	return slices.Contains(d.Without, kind) || slices.Contains(d.lessons.Without, kind) ||
+		slices.Contains(d.lessons.Avoided, kind)
 }
 
 // with returns the scenario with a schedule. The system must recover from it, if the run can prove

@@ -17,6 +17,7 @@ type Lessons struct {
 	Ease    int           // how often to halve the load, and to double the time-outs
 	Pace    Pace
 	Without []string // kinds of faults to leave out, unless no others are left
+	Avoided []string // the same for those that lead to findings. A theme's first turn may have them
 	Failing []string // workloads that are invalid without a failure
 	Moments []Moment // at which to strike, the most urgent first
 	Leader  Leadership
