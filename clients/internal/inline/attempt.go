@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"schism/clients"
 	"schism/cluster"
@@ -86,6 +87,7 @@ func (t *attempt) send(ctx context.Context, s *step) (result workload.Answer, ov
 			t.disconnect(t.data.Node, s.protocol)
 		}
 		t.reusable = len(t.used) == 0
+		t.noteNearMiss(s, a)
 		return t.unknown(s, history.Unexpected+a.String()), true
 	}
 	return result, over
@@ -129,6 +131,18 @@ func (t *attempt) exchange(ctx context.Context, p *protocol, m message) (*answer
 func (t *attempt) note(arrow string, what fmt.Stringer) {
 	if t.transcript != nil {
 		fmt.Fprintf(t.transcript, "%s %s  %s\n", arrow, t.data.Node, what)
+	}
+}
+
+// noteNearMiss explains why a condition that has the text of an error does not hold for it.
+func (t *attempt) noteNearMiss(s *step, a *answer) {
+	if t.transcript == nil || !a.failed || a.text == "" {
+		return
+	}
+	for _, c := range slices.Concat(s.mismatch, s.absent, s.ok) {
+		if c.exact && c.status == nil && c.holds(a) {
+			fmt.Fprintf(t.transcript, "  %s holds for an error only with its status: %s and %[1]s\n", c.source, a.status)
+		}
 	}
 }
 

@@ -170,6 +170,24 @@ func TestClient_Answers(t *testing.T) {
 	}
 }
 
+// The transcript says why a condition with the very text of an error does not hold.
+func TestClient_NearMiss(t *testing.T) {
+	address := serveHTTP(t, func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no such key", 400) })
+	for absent, want := range map[string]string{
+		"/no such/":         "  /no such/ holds for an error only with its status: 400 and /no such/\n",
+		"400 and /no such/": "",
+		"/missing/":         "",
+	} {
+		var transcript strings.Builder
+		c := dial(t, `read: {http: "/{{.Key}}", absent: `+absent+"}", address)
+		c.(*client).Transcribe(&transcript)
+		c.Do(t.Context(), read)
+		if _, got, _ := strings.Cut(transcript.String(), "400 no such key\n"); got != want {
+			t.Errorf("absent: %s: the transcript is\n%s", absent, &transcript)
+		}
+	}
+}
+
 func TestClient_Escapes(t *testing.T) {
 	t.Setenv("TOKEN", "{{secret")
 	op := workload.Op{F: history.Write, Key: `a/b c"&`, Value: history.Int(7)}
