@@ -217,6 +217,23 @@ func TestRun_LateRecovery(t *testing.T) {
 	}
 }
 
+// A stuck node that is ready gets no further readiness checks, which would fill its log with errors.
+func TestRun_ProbesStuckNodeOnce(t *testing.T) {
+	virtually(t, "stuck", func(t *testing.T) {
+		o := inMemory(t)
+		var store *memory.Cluster
+		changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { store = m; return m })
+		o.Hunt.Played = func() { store.Probes.Store(0) }
+		s := cutLeader(t, "cluster.nodes=3", "cluster.options.defects=[deposed-astray]",
+			"nemesis=[{at: 1s, for: 1s, partition: [n1, rest]}]")
+		outcome, _ := mustRun(t.Context(), t, s, o)
+		wantVerdict(t, outcome.Result, checker.Invalid, "no-recovery was found")
+		if got := store.Probes.Load(); got == 0 || got > 3 {
+			t.Errorf("three nodes have had %d readiness checks", got)
+		}
+	})
+}
+
 // A valid run names the nodes of which it cannot know that they hold new writes.
 func TestRun_NotShown(t *testing.T) {
 	for name, c := range map[string]struct{ system, defect, want string }{

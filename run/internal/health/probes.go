@@ -49,6 +49,8 @@ type prober struct {
 	random *rand.Rand
 	err    error // from writing the history
 
+	wasReady map[string]bool // the nodes that have passed the readiness check, or need none
+
 	prompt, late int // the answers of this round that came promptly, and all other outcomes
 	answers      int // how many requests of this round got any answer
 }
@@ -70,7 +72,9 @@ func (p *prober) round(ctx context.Context, suspects []string, unread failure) (
 		if node == wholeCluster {
 			f = cmp.Or(p.ofCluster(ctx), unread)
 		} else {
-			f = p.ofNode(ctx, node, p.Troubled || p.unheard(node))
+			// Many systems log an error for each test of their ports, which would look like the cause.
+			f = p.ofNode(ctx, node, (p.Troubled || p.unheard(node)) && !p.wasReady[node])
+			p.wasReady[node] = !f.unready
 		}
 		if f.why != "" {
 			failures = append(failures, f)

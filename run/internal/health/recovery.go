@@ -85,7 +85,7 @@ func (m *Monitor) AwaitRecovery(ctx context.Context, end End) error {
 	if ctx.Err() != nil || m.Disturbed() && !end.Always {
 		return nil
 	}
-	p := &prober{Monitor: m, End: end, random: workload.Random(0)}
+	p := &prober{Monitor: m, End: end, random: workload.Random(0), wasReady: make(map[string]bool)}
 	p.thorough = end.Always || end.IfUnknown && end.Troubled && !m.harmed
 	suspects := p.suspects()
 	// The time in which the clients have asked in vain counts too. It is at most half, because their

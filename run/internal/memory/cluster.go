@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"schism/cluster"
@@ -20,6 +21,8 @@ import (
 
 // Cluster is a replicated store for every workload. Its nodes can be killed, paused and cut off.
 type Cluster struct {
+	Probes atomic.Int64 // counts the readiness checks that nodes have answered
+
 	cluster.Cluster // nil: it has no other faults
 
 	spec    cluster.Spec

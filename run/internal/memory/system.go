@@ -46,7 +46,7 @@ func (p *plain) Program(binary string) cluster.Program {
 		Binary: binary,
 		Args:   func(cluster.View) []string { return p.Defects },
 		Ready: cluster.Readiness{Check: func(ctx context.Context, n cluster.Node) error {
-			return ask(ctx, n, func(*Cluster, *node) {})
+			return ask(ctx, n, func(c *Cluster, _ *node) { c.Probes.Add(1) })
 		}},
 	}
 }
