@@ -46,7 +46,8 @@ func (e *examiner) control(ctx context.Context, f *Finding, now *shrink.Candidat
 		case runs == 0:
 			e.o.Say("%s has no control: its own scenario is valid too often", f.Name)
 		case !f.Ready || f.Control != "":
-			e.o.Say("%s has no control: without any one fault or setting, it is not valid %d times", f.Name, runs)
+			e.o.Say("%s has no control: without any one fault or setting, it is not valid %d times. Its last attempt: %s",
+				f.Name, runs, cmp.Or(t.spoiled, "the runs proved nothing"))
 		}
 		if c.Scenario == nil {
 			f.Control = ""

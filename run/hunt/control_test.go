@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -68,6 +69,26 @@ func TestControl_TooRare(t *testing.T) {
 		if !f.Examined || f.Control != want || exists(h.findings().controlFile(f)) != (want != "") {
 			t.Errorf("after %d of 30 runs failed, the finding is %+v, want the control %q", failed, f, want)
 		}
+	}
+}
+
+// The hunt says what has spoiled the control, which may be another bug.
+func TestControl_Spoiled(t *testing.T) {
+	now, err := compact([]byte("name: spoiled\nworkload: {duration: 1m}\nnemesis: [{at: 1s, kill: one, for: 1s}]"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := seenIn(t, func(ctx context.Context, s *scenario.Scenario, dir string, _ *setup) (*checker.Result, error) {
+		r, err := play(ctx, s, dir, nil)
+		r.Verdict, r.Anomalies = checker.Invalid, []checker.Anomaly{{Name: checker.CrashedNode, Message: "n2 exited"}}
+		return r, err
+	})
+	f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Failed: 3, Of: 3,
+		Stage: controlling}
+	var said string
+	h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format, args...) }
+	if err := h.examiner.control(t.Context(), f, now); err != nil || !strings.Contains(said, "last attempt: n2 exited") {
+		t.Errorf("the hunt says %q; error: %v", said, err)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"schism/checker"
@@ -35,6 +36,7 @@ type tally struct {
 	shortest                    time.Duration // of the runs that did not find it
 	longest                     time.Duration // of those that did, with the start of the cluster
 	calm                        time.Duration // see Finding
+	spoiled                     string        // what the last run showed that was invalid or unknown
 
 	last   *checker.Result            // of the last run that found the anomaly; nil if its files are gone
 	dir    string                     // of that run
@@ -292,6 +294,11 @@ func took(r *checker.Result) time.Duration {
 
 // add counts a run with these anomalies, and reports whether the wanted one is among them.
 func (t *tally) add(r *checker.Result, anomalies []string) bool {
+	if len(anomalies) > 0 && !r.AsExpected {
+		t.spoiled = message(r, anomalies[0])
+	} else if r.Verdict == checker.Unknown {
+		t.spoiled = strings.Join(r.Why, "; ")
+	}
 	switch same, sure := causes.SameCrash(t.lastWords, causes.LastWords(r)); {
 	case slices.Contains(anomalies, t.wanted) && (same || !sure || t.wanted != checker.CrashedNode):
 		t.found, t.last, t.shows = t.found+1, r, union(t.shows, anomalies)
