@@ -217,7 +217,7 @@ func TestRun_LateRecovery(t *testing.T) {
 	}
 }
 
-// A stuck node that is ready gets no further readiness checks, which would fill its log with errors.
+// A stuck node that is ready gets no further readiness checks, for which it might log errors.
 func TestRun_ProbesStuckNodeOnce(t *testing.T) {
 	virtually(t, "stuck", func(t *testing.T) {
 		o := inMemory(t)

@@ -26,7 +26,7 @@ var trouble = lazy.Regexp(`(?i)\b(e(rr|rror|rro)|wa?rn|warning|fatal|ftl|crit\w*
 	`can't|could not|unable|corrupt\w*|invalid|segmentation|abort\w*|assert\w*|\w*exception)\b|\w(?-i:Error)\b`)
 
 // MostRepeated returns the error that the end of a log repeats most, and that still comes twice
-// after an offset. A single one may only answer schism's last test of a port. ok is false without one.
+// after an offset: a single line may only answer a test of a port. ok is false without one.
 func MostRepeated(end []Ending, from int64) (most Line, ok bool) {
 	for _, e := range end {
 		if e.Error && e.previous >= from && e.Kind.Inside > 1 && (!ok || e.Kind.Inside >= most.Kind.Inside) {

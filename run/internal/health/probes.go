@@ -72,15 +72,26 @@ func (p *prober) round(ctx context.Context, suspects []string, unread failure) (
 		if node == wholeCluster {
 			f = cmp.Or(p.ofCluster(ctx), unread)
 		} else {
-			// Many systems log an error for each test of their ports, which would look like the cause.
-			f = p.ofNode(ctx, node, (p.Troubled || p.unheard(node)) && !p.wasReady[node])
-			p.wasReady[node] = !f.unready
+			f = p.ofSuspect(ctx, node)
 		}
 		if f.why != "" {
 			failures = append(failures, f)
 		}
 	}
 	return failures
+}
+
+// ofSuspect is ofNode for each round. It does not repeat a readiness check while the node fails for
+// another reason: many systems log an error for each one, which would look like the cause.
+func (p *prober) ofSuspect(ctx context.Context, node string) (f failure) {
+	if p.wasReady[node] {
+		f = p.ofNode(ctx, node, false)
+	}
+	if f.why == "" {
+		f = p.ofNode(ctx, node, p.Troubled || p.unheard(node))
+	}
+	p.wasReady[node] = !f.unready
+	return f
 }
 
 // ofCluster asks whether some node serves writes, and some node reads, if any ever did.
