@@ -96,7 +96,8 @@
 // that no finding has, or with a loss that none explains, becomes a run of the search.
 //
 // Up to two of three runs of the search leave out a fault that a finding needs, so that other
-// causes can show. Until the finding is shrunk, that is a fault which all its runs have.
+// causes can show. Until the finding is shrunk, that is a fault which all its runs have. A theme
+// gets its first turn even if it needs such a fault, but after the themes that need none.
 //
 // # Jobs and clusters
 //
