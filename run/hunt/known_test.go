@@ -86,6 +86,23 @@ func TestKnown_Avoided(t *testing.T) {
 	}
 }
 
+// In that half, not even the first turn of a theme has these faults.
+func TestKnown_AvoidedByThemes(t *testing.T) {
+	h := seenIn(t, play)
+	h.Space = surveyed(t, store)
+	h.state.For, h.state.Spent, h.state.Known = time.Hour, 40*time.Minute, []*Known{{}}
+	h.state.Findings = []*Finding{{Known: "old", Anomalies: []string{"stale-read"}, Needs: causes.Effects("partition")}}
+	for n := 1; n <= 60; n++ {
+		one, _, err := h.drawRun(n)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if slices.Contains(faults(one.Scenario), "partition") {
+			t.Fatalf("run %d has a partition, from %s", n, one.Recipe.Name)
+		}
+	}
+}
+
 // Many findings that need a kill must not keep all runs from a further bug that needs a kill too.
 func TestAvoided_ManyFindings(t *testing.T) {
 	h := &hunt{Space: surveyed(t, store), state: &State{Verdicts: map[string]int{"invalid": 6}}}
