@@ -11,8 +11,10 @@ const Segfault = "Segmentation fault"
 
 var (
 	segfault = lazy.Regexp(Segfault + `|\*\*\* SIGSEGV|signal:? 11\b`)
-	// frame matches a function in a stack trace, as gdb, glog and glibc print it.
-	frame = lazy.Regexp(`(?m)^ *(?:#\d+ +0x\w+ in|@ +0x\w+) +([\w:~]+)|\((\w+)(?:\+0x\w+)?\) ?\[0x\w+]$`)
+	// frame matches a function in a stack trace, as gdb, glog and glibc print it. Servers with their
+	// own format number the frames, and may log each one like any other line.
+	frame = lazy.Regexp(`(?m)(?:#\d+ +0x\w+ in|@ +0x\w+) +([\w:~]+)|\((\w+)(?:\+0x\w+)?\) ?\[0x\w+]$|` +
+		`(?:#\d+[:.]?|(?:^|\s)\d{1,2}[:.]) +\(?([A-Za-z_][\w:~]*)[(<]`)
 	// handler matches the functions that catch a signal and print the trace.
 	handler = lazy.Regexp(`(?i)(back|stack)_?trace|fatal|signal_?handler|sigsegv|sigaction|restore_rt|killpg`)
 )
@@ -28,7 +30,7 @@ func CaughtSegfault(log string) string {
 	}
 	var functions []string
 	for _, m := range frame().FindAllStringSubmatch(log[at[0]:min(len(log), at[0]+near)], -1) {
-		name := m[1] + m[2]
+		name := m[1] + m[2] + m[3]
 		if handler().MatchString(name) {
 			functions = nil
 		} else if len(functions) == 0 || functions[len(functions)-1] != name {

@@ -11,6 +11,13 @@ func TestCaughtSegfault(t *testing.T) {
 			"db(main+0x316)[0x55]\nWriting a core file\n", "Segmentation fault in poll, from main"},
 		{"*** SIGSEGV (@0x0) received\n    @     0x7f12 (unknown)\n    @     0x55d0 raft::Log::Get()\n",
 			"Segmentation fault in raft::Log::Get"},
+		{"db [warn] Segmentation fault(11), trace:\ndb [warn] Frame #0: logStackTrace(int)\n" +
+			"db [warn] Frame #1: /lib/libc.so.6(+0x3c) [0x7f]\ndb [warn] Frame #2: Server::sync()\n" +
+			"db [warn] Frame #3: std::thread<Server>::run()\ndb [warn] dying\n",
+			"Segmentation fault in Server::sync, from std::thread"},
+		{"Caught signal (Segmentation fault)\n 1: /lib/libc.so.6(+0x3c) [0x7f]\n 2: (Log::trim(int)+0x1f) [0x55]\n" +
+			"<Fatal> 3. Keeper::commit(long) @ 0x55\n", "Segmentation fault in Log::trim, from Keeper::commit"},
+		{"child 7: Segmentation fault\ncommit #156 failed (retry)\n10:01:02. open(log) failed\n", ""},
 		{"installed a handler for SIGSEGV\ndb got signal 6 ;\n" + trace, ""},
 		{"a worker was terminated by signal 11: Segmentation fault\nthe disk is full\n", ""},
 	} {
