@@ -151,7 +151,7 @@ func (r *run) end(ctx context.Context, last *final.Reader) health.End {
 			was, _ := r.unavailable(ctx)
 			return was && !others
 		}),
-		MayPause: r.mayPause(), Supervised: r.supervises,
+		Pausing: r.pausing, Supervised: r.supervises,
 		Failover: cmp.Or(r.s.Timeouts.Failover, 2*r.s.ElectionTimeout()),
 		Kind:     r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Unused: r.kind().New(unused),
 		Dial: r.clients.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.clients.size,
@@ -161,10 +161,15 @@ func (r *run) end(ctx context.Context, last *final.Reader) health.End {
 	}
 }
 
-// mayPause reports whether the check recovery may pause nodes. A pause may cause an election.
-func (r *run) mayPause() bool {
-	limits, forbidden := r.s.Limits, r.o.Hunt.NoPauses
-	return limits.LeaderChanges == nil && limits.TermGrowth == nil && (forbidden == nil || !forbidden())
+// pausing is for health.End. A pause may cause an election, which some scenarios limit.
+func (r *run) pausing() (done func()) {
+	switch {
+	case r.s.Limits.LeaderChanges != nil || r.s.Limits.TermGrowth != nil:
+		return nil
+	case r.o.Hunt.Pausing != nil:
+		return r.o.Hunt.Pausing()
+	}
+	return func() {}
 }
 
 // lastWords returns the line at the end of a node's log that best explains a failure, or "".

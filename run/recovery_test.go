@@ -388,3 +388,41 @@ func TestRun_UntilRecovered_SlowStart(t *testing.T) {
 		}
 	})
 }
+
+// spinning is a cluster in which one node uses half of a processor.
+type spinning struct {
+	healing
+	node  string
+	since time.Time
+}
+
+func (c spinning) ProcessorTime(_ context.Context, node string) (time.Duration, error) {
+	if node != c.node {
+		return time.Second, nil
+	}
+	return time.Since(c.since) / 2, nil
+}
+
+// A busy machine excuses a silent node only as far as it has kept the processors from that node.
+func TestRun_StuckNodeSpins(t *testing.T) {
+	defer func(usual func(*machine.Meter) float64) { processorShare = usual }(processorShare)
+	processorShare = func(*machine.Meter) float64 { return 0.1 }
+	for node, c := range map[string]struct {
+		want checker.Verdict
+		why  string
+	}{"n3": {checker.Invalid, "n3 still does not serve 5m"}, "n2": {checker.Unknown, "very busy"}} {
+		virtually(t, node, func(t *testing.T) {
+			o := inMemory(t)
+			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+				return spinning{healing{m, func(m *memory.Cluster) error { m.Hang("n3"); return nil }}, node, time.Now()}
+			})
+			s := cutLeader(t, "cluster.nodes=3", "cluster.system=plain-memory", "workload.clients=6",
+				"nemesis=[{at: 1s, for: 1s, partition: [n1, rest]}]")
+			outcome, _ := mustRun(t.Context(), t, s, o)
+			for _, a := range outcome.Result.Anomalies {
+				outcome.Result.Why = append(outcome.Result.Why, a.Message)
+			}
+			wantVerdict(t, outcome.Result, c.want, c.why)
+		})
+	}
+}

@@ -98,6 +98,7 @@ func cases() []testCase {
 		{"probe of dead nodes", probeDead},
 		{"traffic", traffic},
 		{"memory", memory},
+		{"processor time", work},
 		{"rate limit", rateLimit},
 		{"loss", harmed("loss", cluster.Impairment{Loss: 0.3})},
 		{"wrong wall clock", wrongClock},

@@ -175,22 +175,14 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		o.StopAt, o.GiveUp, o.Hunt.Guess = on.ends.anomaly, on.ends.giveUp, on.ends.guess
 		o.Hunt.Lag = on.ends.lag
 	}
-	measures := slices.Contains([]string{draw.Failovers, draw.FullSpeed}, draw.LastRecipe(s.Nemesis))
-	if on.ends.live || on.reuse != nil && measures {
-		o.Hunt.NoPauses = h.slowToPause
+	if on.ends.live || on.reuse != nil {
+		o.Hunt.Pausing = func() func() { return h.pausing(s, on.reuse != nil) }
 	}
 	outcome, err := run.Run(ctx, s, o)
 	if err != nil {
 		return nil, err
 	}
 	return outcome.Result, nil
-}
-
-// slowToPause reports whether a run would take long if it ended by pausing nodes. The runs that
-// measure the system then do without that, as do repetitions of an anomaly from before the pauses.
-func (h *hunt) slowToPause() (slow bool) {
-	h.locked(func() { slow = draw.Leadership(h.state.Learned.Leader).SlowToPause() })
-	return slow
 }
 
 // started notes how long a cluster needed until it served, and returns how long a new one needs.

@@ -259,6 +259,9 @@ func (s *State) doubtOfRuns() string {
 	case s.Learned.futile(draw.Rejoins):
 		return strings.TrimSpace("The system did not take removed nodes back, so the hunt has hardly tested that. If " +
 			"such a node needs a new identity, put {{.Added}} into it. " + s.undecided())
+	case s.Learned.futile(checkPauses):
+		return strings.TrimSpace("The system often served no write for long when the check recovery paused nodes, so " +
+			"later runs did without that. They may miss a dead replica that still forwards requests. " + s.undecided())
 	case len(s.Undecided) > 0:
 		return s.undecided()
 	case len(s.Findings) == 0 && s.Verdicts[checker.Valid.String()] == 0:

@@ -111,7 +111,7 @@ type shortcuts struct {
 	giveUp  time.Duration // see run.Options
 	guess   bool          // a run that gives up counts as one that is stuck
 	lag     time.Duration // see hooks.Hunt; the verdict then proves nothing
-	live    bool          // the anomaly comes before the check recovery: see slowToPause
+	live    bool          // the anomaly comes before the check recovery: see pausing
 	apart   string        // names runs that do not count with the earlier ones of their scenario
 }
 

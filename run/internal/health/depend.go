@@ -37,9 +37,7 @@ func (p *prober) recordNotShown(ctx context.Context) error {
 		return nil
 	}
 	nodes, shown := o.Layout.Holding(o.Present()), make(map[string]bool)
-	if group := p.quorumGroup(); group != nil {
-		p.showByWrites(ctx, group, shown)
-	} else if p.Agreed {
+	if !p.showByPauses(ctx, shown) && p.Agreed {
 		return nil
 	}
 	if p.written() && len(nodes) == 1 {
@@ -70,10 +68,25 @@ func (p *prober) quorumGroup() []string {
 	groups := slices.DeleteFunc(slices.Clone(o.Layout.Groups(members.Nodes)), func(g []string) bool {
 		return len(g) < fewest
 	})
-	if !p.Always || !p.MayPause || p.Failover == 0 && !replaced || !whole || !writable || len(groups) != 1 {
+	if !p.Always || p.Failover == 0 && !replaced || !whole || !writable || len(groups) != 1 {
 		return nil
 	}
 	return groups[0]
+}
+
+// showByPauses calls showByWrites, and reports whether the run allows that.
+func (p *prober) showByPauses(ctx context.Context, shown map[string]bool) bool {
+	group := p.quorumGroup()
+	if group == nil {
+		return false
+	}
+	done := p.Pausing()
+	if done == nil {
+		return false
+	}
+	defer done()
+	p.showByWrites(ctx, group, shown)
+	return true
 }
 
 // showByWrites adds the nodes of a group to shown that a write has needed. It reports a node with

@@ -39,7 +39,8 @@
 //   - If the machine's load is above its number of processors, the run waits longer in proportion,
 //     but at most twice as long while the nodes answer promptly, or at least give their status.
 //     Otherwise it gives up if the load is more than four times that number. The load does not
-//     count while a tenth of the processors' time is idle.
+//     count while a tenth of the processors' time is idle. The processor time that the nodes which
+//     fail have used counts in full, because they may cause the load.
 //   - Every fault was proved to be over. The run had no incident and no damaged files. After a
 //     wrong wall clock, a write has succeeded. After a command, a write has succeeded at least ten
 //     seconds later.

@@ -32,8 +32,9 @@ type End struct {
 	// HadOutage reports whether the run is invalid anyway, because of a long outage. The rest of the
 	// wait then only names the anomaly, and is shorter.
 	HadOutage func() bool
-	// MayPause lets it pause nodes, so that writes depend on the others.
-	MayPause bool
+	// Pausing is called before it pauses nodes, so that writes depend on the others, and done after
+	// that test. It pauses none if done is nil.
+	Pausing  func() (done func())
 	Failover time.Duration // how long the system needs to replace its leader; 0: unknown
 	// Supervised reports whether nodes start again after an exit. A disturbed run then waits a while.
 	Supervised func() bool
@@ -129,15 +130,22 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 	pending.Next(ctx, fmt.Sprintf("%s, for %v, or longer on a busy machine", what, limit.Round(time.Second)))
 	defer func() { p.last = false }()
 	var waited, had time.Duration // had is the part of the wait that counts
+	var failures []failure
+	used := make(usage)
 	count := func() {
 		share := p.Share()
 		if p.prompt > 0 && p.late == 0 {
 			share = max(share, promptShare)
 		}
 		now := clock.Since(ctx, began)
-		had, waited = had+time.Duration(float64(now-waited)*share), now
+		counts := time.Duration(float64(now-waited) * share)
+		if share < 1 {
+			counts = max(counts, min(now-waited, p.gained(ctx, used, failures)))
+		} else {
+			clear(used)
+		}
+		had, waited = had+counts, now
 	}
-	var failures []failure
 	for {
 		p.prompt, p.late, p.answers = 0, 0, 0
 		if next := round(); ctx.Err() == nil {

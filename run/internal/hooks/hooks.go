@@ -23,9 +23,9 @@ type Hunt struct {
 	// Lag shortens the wait for replicas that lack writes at the end. A correct system may then be
 	// invalid, so the caller must keep neither the verdict nor the directory.
 	Lag time.Duration
-	// NoPauses is asked after Played whether the check recovery must do without pausing nodes. It may
-	// be nil.
-	NoPauses func() bool
+	// Pausing is called before the check recovery pauses nodes, and done after that test. The check
+	// pauses none if done is nil. Pausing may be nil.
+	Pausing func() (done func())
 	// Recovered is called whenever `until: recovered` holds, with the time since the last fault.
 	Recovered func(took time.Duration)
 	// Startup is how long the last new cluster needed until it served. The run waits a multiple of it.

@@ -1,0 +1,59 @@
+package hunt
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"schism/checker"
+	"schism/cluster"
+	"schism/run/hunt/internal/draw"
+	"schism/run/internal/memory"
+)
+
+// frail is a cluster whose nodes do not survive a pause.
+type frail struct{ *memory.Cluster }
+
+func (c frail) ResumeNode(ctx context.Context, node string) error {
+	c.Hang(node)
+	return c.Cluster.ResumeNode(ctx, node)
+}
+
+// After two runs that the check recovery has broken, the search does without its pauses.
+func TestHunt_LearnsThatPausesHarm(t *testing.T) {
+	for harm, want := range map[bool][]bool{false: {true, true, true}, true: {false, false, true}} {
+		h := inMemory(t, "workload: {name: register, clients: 3, rate: 20/s}", "kill")
+		s, err := h.Parse("seed=1", "cluster.system=plain-memory", "timeouts={failover: 300ms, slowest: 1s}",
+			"checks=[linearizable, recovery]", "workload.duration=3s", "nemesis=[{at: 1s, for: 1s, kill: n3}]")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if harm {
+			h.o.Run.Start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+				c, err := memory.Start(ctx, on, spec)
+				return frail{c.(*memory.Cluster)}, err
+			}
+		}
+		synctest.Test(t, func(t *testing.T) {
+			if err := h.load(t.Context(), new(State)); err != nil {
+				t.Fatal(err)
+			}
+			var valid []bool
+			for n := range want {
+				on := &reuse{dir: h.path("cluster"), instead: h.o.Run.Start}
+				r, err := h.search(t.Context(), n+1, draw.Run{Scenario: s, Recipe: &draw.Recipe{Name: "own"}}, on)
+				if err = errors.Join(err, on.end(t.Context())); err != nil {
+					t.Fatal(err)
+				}
+				valid = append(valid, r != nil && r.Verdict == checker.Valid)
+			}
+			shown, said := len(h.historyOf(3).NotShown) == 0, strings.Contains(h.state.Doubt(), "paused nodes")
+			if !slices.Equal(valid, want) || shown == harm || said != harm {
+				t.Errorf("harm: %v; valid: %v; the last run has paused: %v; %s", harm, valid, shown, h.state.Doubt())
+			}
+		})
+	}
+}
