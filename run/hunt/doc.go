@@ -55,7 +55,8 @@
 // briefly for a node that exits at each start. A run that ends early skips episodes and moments,
 // which get their turn back. So does an opening or a theme whose run does not start, up to three
 // times. The same holds for an opening whose run crashes before its first fault: later runs allow
-// the errors of frequent crashes (crashagain.go).
+// the errors of frequent crashes (crashagain.go). If a known bug cuts the first run of a theme
+// short, that theme gets a second one after the first turns of the others.
 //
 // # How a finding is examined
 //

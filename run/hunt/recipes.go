@@ -76,12 +76,23 @@ func (h *hunt) charge(one draw.Run, r *checker.Result, past *history.History, to
 	switch {
 	case r != nil && h.state.crashedEarly(one, r, past):
 		h.reopen(one.Opens...)
+	case h.state.spoiled(one, r, past):
+		h.state.Learned.Turns.Repeat(one.Recipe.Name)
 	case r != nil || len(past.Struck()) > 0:
 	case one.Recipe.Scope == draw.Theme:
 		h.reopen(one.Recipe.Name)
 	case one.Recipe.Name != draw.FullSpeed: // that would try the same workload, which may be to blame
 		h.reopen(one.Opens...)
 	}
+}
+
+// spoiled reports whether a known bug has ended the first run of a theme before its last fault. r
+// is nil without a verdict, mostly because the system was stuck or has crashed as in a finding.
+func (s *State) spoiled(one draw.Run, r *checker.Result, past *history.History) bool {
+	struck := len(past.Struck())
+	known := r == nil || r.Verdict == checker.Invalid && !slices.ContainsFunc(s.news(r), s.lacks)
+	return one.Recipe.Scope == draw.Theme && s.account(one.Recipe.Name).Runs == 1 && known &&
+		0 < struck && struck < len(draw.RecipesOf(one.Nemesis))
 }
 
 // reopen gives turns back whose run has tested nothing.

@@ -139,3 +139,43 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 20/s}
 		})
 	}
 }
+
+// A theme whose first run a known bug cuts short has the next turn after those that have had none.
+func TestRecipes_SpoiledThemeComesAgain(t *testing.T) {
+	const theme = "set: {}\nsteps: [{pause: one, for: 1s}, {pause: one, for: 2s}]\nweight: "
+	in := surveyOf(t, draw.Base{Text: []byte(store), Only: []string{"a", "b", "c"}, Without: []string{"kill", "load"},
+		Recipes: map[string]string{"a.yaml": theme + "1", "b.yaml": theme + "5", "c.yaml": theme + "3"}})
+	invalid := func(name string) *checker.Result {
+		return &checker.Result{Verdict: checker.Invalid, Anomalies: []checker.Anomaly{{Name: name}}}
+	}
+	for name, c := range map[string]struct {
+		ofC    *checker.Result
+		struck int
+		want   string
+	}{
+		"a known crash":        {invalid(checker.CrashedNode), 1, "bcacb"},
+		"stuck as before":      {nil, 1, "bcacb"},
+		"a new anomaly":        {invalid(checker.StaleRead), 1, "bcabc"},
+		"after its last fault": {invalid(checker.CrashedNode), 2, "bcabc"},
+	} {
+		h := &hunt{Space: in, state: &State{Findings: []*Finding{{Anomalies: []string{checker.CrashedNode}}}}}
+		h.state.Learned.Turns = make(draw.Turns)
+		var got string
+		for n := range c.want {
+			one, err := in.Draw(draw.Lessons{Turns: h.state.Learned.Turns}, 3, n+1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got += one.Recipe.Name; one.Recipe.Name == "c" {
+				past := new(history.History)
+				for _, f := range one.Nemesis.Faults(0)[:c.struck] {
+					past.Faults = append(past.Faults, history.FaultLife{Events: []history.Fault{{Step: f.Place()}}})
+				}
+				h.charge(one, c.ofC, past, time.Second)
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s: the themes ran in the order %s, want %s", name, got, c.want)
+		}
+	}
+}

@@ -129,6 +129,9 @@ func (turns Turns) Waiting() bool {
 	return false
 }
 
+// Repeat gives a theme another first turn, after those of the others.
+func (turns Turns) Repeat(theme string) { turns[theme] = Turn{Due: firstRound * 3 / 4} }
+
 // firstRound is the time in the rotation before which each recipe has its first turn.
 const firstRound = 1e-4
 
