@@ -10,11 +10,16 @@ import (
 	"schism/cluster"
 	"schism/internal/pending"
 	"schism/internal/wait"
+	"schism/run/internal/hooks"
 )
 
 // ready waits until the run can begin.
 func (r *run) ready(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, r.bounds.ready)
+	limit, reused := r.bounds.ready, r.o.Round > 0 && r.o.Hunt.Startup > 0
+	if reused { // it has just served
+		limit = min(limit, max(10*time.Second, 2*r.o.Hunt.Startup))
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	began := time.Now()
 	pending.Next(ctx, "the cluster to become ready")
@@ -35,7 +40,9 @@ func (r *run) ready(ctx context.Context) error {
 		}
 		err = fmt.Errorf("%s, which is a split brain unless their addresses or cluster.leader are wrong: %w", split, err)
 	}
-	if err != nil {
+	if err != nil && reused {
+		return fmt.Errorf("%w: it served at the end of the run before, and is no longer ready: %w", hooks.ErrStart, err)
+	} else if err != nil {
 		return fmt.Errorf("the cluster did not become ready: %w; the nodes' logs are in %s/nodes", err, r.dir)
 	}
 	r.awaitJoins(ctx)

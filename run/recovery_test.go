@@ -141,13 +141,20 @@ func TestRun_Recovery(t *testing.T) {
 			why: "very busy"},
 		"no node answers": {set: []string{plain}, then: hang("n1", "n2", "n3"), want: checker.Unknown,
 			why: "schism may have lost its way"},
+		"all nodes have closed their ports": {set: []string{plain}, want: checker.Invalid, why: "connection refused",
+			then: func(c *memory.Cluster) error {
+				for _, node := range c.Nodes() {
+					c.ClosePorts(node)
+				}
+				return nil
+			}},
 		"the cut stays": {set: []string{plain, asked}, want: checker.Unknown, why: "links may still be cut",
 			then: func(*memory.Cluster) error { return errors.New("no such rule") }},
 	} {
 		virtually(t, name, func(t *testing.T) {
 			always := []string{"a long back-off", "writes are refused", "a dead replica forwards",
 				"writes always need one node", "one key is unreadable", "an unreadable list may be too long",
-				"only a write lets it serve reads"}
+				"only a write lets it serve reads", "all nodes have closed their ports"}
 			if c.end == 0 && !slices.Contains(always, name) {
 				testenv.Need(t, "slow", nil) // minutes of virtual time cost half a second each
 			}

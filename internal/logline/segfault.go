@@ -15,6 +15,7 @@ var (
 	// own format number the frames, and may log each one like any other line.
 	frame = lazy.Regexp(`(?m)(?:#\d+ +0x\w+ in|@ +0x\w+) +([\w:~]+)|\((\w+)(?:\+0x\w+)?\) ?\[0x\w+]$|` +
 		`(?:#\d+[:.]?|(?:^|\s)\d{1,2}[:.]) +\(?([A-Za-z_][\w:~]*)[(<]`)
+	firstFrame = lazy.Regexp(`#0[:.]? +[\w/]`)
 	// handler matches the functions that catch a signal and print the trace.
 	handler = lazy.Regexp(`(?i)(back|stack)_?trace|fatal|signal_?handler|sigsegv|sigaction|restore_rt|killpg`)
 )
@@ -23,13 +24,17 @@ var (
 // stack trace of one, or else "". Many servers in C and C++ catch the signal, print pages of
 // details, and then abort.
 func CaughtSegfault(log string) string {
-	const near, enough = 4 << 10, 3 // bytes, functions
+	const near, far, enough = 4 << 10, 64 << 10, 3 // bytes, functions
 	at := segfault().FindStringIndex(log)
 	if at == nil {
 		return ""
 	}
+	trace := log[at[0]:]
+	if i := firstFrame().FindStringIndex(trace[:min(len(trace), far)]); i != nil { // other threads may log before it
+		trace = trace[i[0]:]
+	}
 	var functions []string
-	for _, m := range frame().FindAllStringSubmatch(log[at[0]:min(len(log), at[0]+near)], -1) {
+	for _, m := range frame().FindAllStringSubmatch(trace[:min(len(trace), near)], -1) {
 		name := m[1] + m[2] + m[3]
 		if handler().MatchString(name) {
 			functions = nil

@@ -1,6 +1,9 @@
 package logline
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestCaughtSegfault(t *testing.T) {
 	const trace = "#0  0x59aad9 in print_backtrace+9\n#1  0x446a37 in on_crash+c7\n#2  0x7f38 in __sigaction+40\n" +
@@ -18,6 +21,8 @@ func TestCaughtSegfault(t *testing.T) {
 		{"Caught signal (Segmentation fault)\n 1: /lib/libc.so.6(+0x3c) [0x7f]\n 2: (Log::trim(int)+0x1f) [0x55]\n" +
 			"<Fatal> 3. Keeper::commit(long) @ 0x55\n", "Segmentation fault in Log::trim, from Keeper::commit"},
 		{"child 7: Segmentation fault\ncommit #156 failed (retry)\n10:01:02. open(log) failed\n", ""},
+		{"Segmentation fault\n" + strings.Repeat("a worker retries\n", 1000) + trace,
+			"Segmentation fault in wake, from ack, from deliver"},
 		{"installed a handler for SIGSEGV\ndb got signal 6 ;\n" + trace, ""},
 		{"a worker was terminated by signal 11: Segmentation fault\nthe disk is full\n", ""},
 	} {

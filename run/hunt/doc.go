@@ -28,7 +28,8 @@
 //     a fault. If that helps, each later run begins so. If not, none waits for an election.
 //     If a failover takes over 6 s or never comes, another run lets the clients rest. If that is
 //     three times as quick, later runs demand it under load too (leadership.go).
-//     If it takes over 3.5 s, the check recovery pauses no node in the runs that time it, at full
+//     Once a kill is timed, cuts and pauses wait for the run that times a cut.
+//     If a failover takes over 3.5 s, the check recovery pauses no node in the runs that time it, at full
 //     speed, or while an anomaly shrinks that came before that check. If these pauses take longer
 //     than a usual recovery in over a third of the runs, only one in 16 has them (pauses.go).
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
@@ -112,7 +113,8 @@
 //
 // Such a run ends early if a finding would explain it anyway: it has the faults of that finding,
 // has waited for the usual time of a recovery, and its nodes repeat the same error, or none as in
-// that finding (stuckagain.go).
+// that finding (stuckagain.go). It also ends, undecided, if its stuck nodes overload the machine,
+// and those of an earlier run already do (spinning.go).
 //
 // Starting containers often takes longer than a run, so consecutive runs share a cluster. The next
 // run gets a new one after an anomaly, a theme, or a fault that may have left something behind. If

@@ -17,6 +17,7 @@ import (
 	"schism/docker"
 	"schism/run"
 	"schism/run/hunt/internal/draw"
+	"schism/run/internal/hooks"
 	"schism/scenario"
 )
 
@@ -64,6 +65,7 @@ type hunt struct {
 	examiner examiner
 	ahead    atomic.Int64 // how much longer the hunt has searched than examined, as a time.Duration
 	skipped  atomic.Int64 // runs in a row to which no recipe applied
+	spinning atomic.Int64 // the run whose stuck nodes may keep the processors busy; 0: none
 	formed   sync.Map     // the shapes of the clusters that have become ready
 	answered sync.Map     // the same, each with a workload whose requests it has answered rightly
 	starts   sync.Map     // see playUntilStarted
@@ -176,9 +178,12 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		o.Hunt.Lag = on.ends.lag
 	}
 	if on.ends.live || on.reuse != nil {
-		o.Hunt.Pausing = func() func() { return h.pausing(s, on.reuse != nil) }
+		o.Hunt.Pausing = func() func() { return h.pausing(s, on.reuse) }
 	}
 	outcome, err := run.Run(ctx, s, o)
+	if errors.Is(err, hooks.ErrStart) && o.Round > 0 && on.paused == o.Round { // the nodes have died of that
+		h.pausedInVain()
+	}
 	if err != nil {
 		return nil, err
 	}

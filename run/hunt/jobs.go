@@ -126,6 +126,13 @@ func (j *jobs) prepare() (done func()) {
 	return sync.OnceFunc(func() { j.change(func() { j.preparing-- }) })
 }
 
+// overloaded reports whether the machine has no room.
+func (j *jobs) overloaded() bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.busy
+}
+
 // crowded reports whether the search must give a job back.
 func (j *jobs) crowded() bool {
 	j.mu.Lock()

@@ -17,10 +17,10 @@ const checkPauses = "the pauses of the check recovery"
 // pausing is hooks.Hunt.Pausing for a run of the search, or for a repetition of an anomaly from
 // before the pauses. Only ordinary runs of the search pause nodes if the system fails over slowly.
 // They count the test as in vain as soon as it takes long, because their verdict comes minutes later.
-func (h *hunt) pausing(s *scenario.Scenario, searches bool) (done func()) {
+func (h *hunt) pausing(s *scenario.Scenario, on *reuse) (done func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	l := &h.state.Learned
+	l, searches := &h.state.Learned, on != nil
 	ordinary := searches && !slices.Contains([]string{draw.Failovers, draw.FullSpeed}, draw.LastRecipe(s.Nemesis))
 	switch {
 	case !ordinary && draw.Leadership(l.Leader).SlowToPause(), l.futile(checkPauses) && s.Seed%seldom > 0:
@@ -29,8 +29,9 @@ func (h *hunt) pausing(s *scenario.Scenario, searches bool) (done func()) {
 		return func() {}
 	}
 	countOne(&l.Used, checkPauses)
-	late := time.AfterFunc(max(lastReads, l.usualRecovery(s)), func() {
-		h.locked(func() { countOne(&l.InVain, checkPauses) })
-	})
+	on.paused = on.runs
+	late := time.AfterFunc(max(lastReads, l.usualRecovery(s)), h.pausedInVain)
 	return func() { late.Stop() }
 }
+
+func (h *hunt) pausedInVain() { h.locked(func() { countOne(&h.state.Learned.InVain, checkPauses) }) }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"schism/checker"
 	"schism/cluster"
@@ -56,4 +57,36 @@ func TestHunt_LearnsThatPausesHarm(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A cluster that dies after its run costs the next one seconds, and counts against the pauses.
+func TestHunt_ReusedClusterHasDied(t *testing.T) {
+	h := inMemory(t, "workload: {name: register, clients: 3, rate: 20/s, duration: 3s}", "kill")
+	s, err := h.Parse("seed=1", "cluster.system=plain-memory", "timeouts.failover=300ms",
+		"checks=[linearizable, recovery]", "nemesis=[{at: 1s, for: 1s, kill: n3}]")
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		if err := h.load(t.Context(), new(State)); err != nil {
+			t.Fatal(err)
+		}
+		on := &reuse{dir: h.path("cluster"), instead: h.o.Run.Start}
+		for n, valid := range []bool{true, false, true, true} { // only the first such run stays, with its logs
+			began := time.Now()
+			r, err := h.search(t.Context(), n+1, draw.Run{Scenario: s, Recipe: &draw.Recipe{Name: "own"}}, on)
+			if took := time.Since(began); err != nil || (r != nil) != valid || took > 20*time.Second {
+				t.Fatalf("run %d took %v, and has the result %+v and the error %v", n+1, took, r, err)
+			}
+			if valid {
+				on.cluster.(*memory.Cluster).ClosePorts("n2")
+			}
+			if (!valid || n == 3) && on.end(t.Context()) != nil {
+				t.Error("the cluster stays")
+			}
+		}
+		if got := h.state.Learned.InVain[checkPauses]; got != 2 {
+			t.Errorf("the pauses were in vain %d times, want 2", got)
+		}
+	})
 }

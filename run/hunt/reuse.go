@@ -30,6 +30,7 @@ type reuse struct {
 	dir     string          // for what the cluster writes; each run gets its part of that
 	cluster cluster.Cluster // nil before the first run
 	runs    int             // that have used the cluster
+	paused  int             // the last of them in which the check recovery has paused nodes; 0: none
 	// endStamps ends the notes on when the logs of the current run grew; nil between runs.
 	endStamps func() error
 
@@ -86,7 +87,7 @@ func (r *reuse) current() cluster.Spec {
 func (r *reuse) end(ctx context.Context) (err error) {
 	if r.cluster != nil {
 		err = errors.Join(r.stopStamps(), r.cluster.Close(ctx))
-		r.cluster, r.runs = nil, 0
+		r.cluster, r.runs, r.paused = nil, 0, 0
 	}
 	return errors.Join(err, os.RemoveAll(r.dir))
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"schism/checker"
@@ -34,9 +35,16 @@ func (h *hunt) playUnlessStuckAgain(ctx context.Context, n int, one draw.Run, cl
 		end()
 		watched <- f
 	}()
+	var guard sync.WaitGroup
+	guard.Go(func() {
+		if h.awaitSpinning(run, n, on) {
+			end()
+		}
+	})
 	r, err = h.once(run, one.Scenario, h.runDir(n), on)
 	unwatch()
 	end()
+	guard.Wait()
 	again = <-watched
 	other := func(a checker.Anomaly) bool { return a.Name != checker.Unavailable }
 	if r != nil && slices.ContainsFunc(r.Anomalies, other) {

@@ -46,7 +46,7 @@
 //     seconds later.
 //   - The errors are not those of the client program, and do not say that something is full.
 //   - Clients may use every node. With writes-at, another node may have taken over.
-//   - The nodes run, and schism reaches at least one of them.
+//   - The nodes run, and schism reaches at least one of them, if only to be refused.
 //   - For a node that was restarted: no node that was not restarted fails in the same way.
 //
 // # Writes that need a node

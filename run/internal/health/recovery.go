@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"schism/clock"
@@ -131,7 +132,7 @@ func (p *prober) await(ctx context.Context, what string, began time.Time, round 
 	defer func() { p.last = false }()
 	var waited, had time.Duration // had is the part of the wait that counts
 	var failures []failure
-	used := make(usage)
+	used := make(Usage)
 	count := func() {
 		share := p.Share()
 		if p.prompt > 0 && p.late == 0 {
@@ -226,7 +227,7 @@ func (p *prober) otherCause(ctx context.Context, f failure, restart bool) string
 				return node + " fails too, although it was not restarted"
 			}
 		}
-		reached = reached || restart || p.ready(ctx, node) == nil
+		reached = reached || restart || p.reaches(ctx, node)
 	}
 	switch {
 	case ctx.Err() != nil:
@@ -235,4 +236,14 @@ func (p *prober) otherCause(ctx context.Context, f failure, restart bool) string
 		return "no node answers at all, so schism may have lost its way to them"
 	}
 	return ""
+}
+
+// reaches reports whether schism still has its way to a node. A refused connection shows that too,
+// unless it comes from a forwarder.
+func (p *prober) reaches(ctx context.Context, node string) bool {
+	err := p.ready(ctx, node)
+	if f, ok := p.Observer.Cluster.(cluster.Forwarder); ok && f.Forwarded() {
+		return err == nil
+	}
+	return err == nil || errors.Is(err, syscall.ECONNREFUSED)
 }

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// ErrStart begins the error of a run whose nodes have not all started.
+// ErrStart begins the error of a run whose nodes have not all started, or have stopped serving
+// since the run before.
 var ErrStart = errors.New("start the cluster")
 
 // Hunt changes how a run is checked and how it ends. The zero value changes nothing.

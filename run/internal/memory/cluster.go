@@ -142,6 +142,9 @@ func (c *Cluster) Exit(name string, how cluster.Exit) {
 // Hang makes a node silent, although it runs.
 func (c *Cluster) Hang(name string) { c.with(func() { c.nodes[name].hangs = true }) }
 
+// ClosePorts makes a node refuse all connections, although it runs.
+func (c *Cluster) ClosePorts(name string) { c.with(func() { c.nodes[name].closed = true }) }
+
 // Wake ends what Hang began.
 func (c *Cluster) Wake(name string) { c.with(func() { c.nodes[name].hangs = false }) }
 

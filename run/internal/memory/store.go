@@ -2,8 +2,8 @@ package memory
 
 import (
 	"context"
-	"errors"
 	"slices"
+	"syscall"
 	"time"
 
 	"schism/cluster"
@@ -84,6 +84,7 @@ type node struct {
 	state   cluster.State
 	hangs   bool
 	refuses bool
+	closed  bool
 	crashes bool     // at its start
 	starts  int      // so far
 	lists   []string // as members
@@ -254,7 +255,7 @@ func (c *Cluster) apply(n *node) {
 	}
 }
 
-var errRefused = errors.New("connection refused")
+const errRefused = syscall.ECONNREFUSED
 
 // ask calls answer when a request has reached a node. A node that is paused or hangs lets it wait.
 func ask(ctx context.Context, to cluster.Node, answer func(*Cluster, *node)) (err error) {
@@ -271,7 +272,7 @@ func ask(ctx context.Context, to cluster.Node, answer func(*Cluster, *node)) (er
 		}
 		c.with(func() {
 			switch n := c.nodes[to.Name]; {
-			case n.state == cluster.Stopped:
+			case n.state == cluster.Stopped || n.closed:
 				waits, err = false, errRefused
 			case n.works():
 				waits = false

@@ -111,7 +111,7 @@ func (d *draft) faultKinds(withDisks bool) []nemesis.Kind {
 
 func (d *draft) excludes(kind string) bool {
 	return slices.Contains(d.Without, kind) || slices.Contains(d.lessons.Without, kind) ||
-		slices.Contains(d.lessons.Avoided, kind)
+		slices.Contains(d.lessons.Avoided, kind) || d.lessons.tooEarly(kind)
 }
 
 // with returns the scenario with a schedule. The system must recover from it, if the run can prove

@@ -10,9 +10,20 @@ import (
 // A cut or a pause makes a node silent. Unlike a kill, that closes no connection, so many systems
 // notice it only after many beats.
 
-func isSilence(s step) bool {
-	kind := kindOf(s)
+func isSilence(s step) bool { return makesSilent(kindOf(s)) }
+
+func makesSilent(kind nemesis.Kind) bool {
 	return kind.Form.Class == nemesis.CutsLinks || deposes(kind) && !crashes(kind)
+}
+
+// tooEarly reports whether a kind of fault must wait for the run that times a cut. The limits that
+// follow from a kill alone could make the usual failover after a cut a finding.
+func (l Lessons) tooEarly(name string) bool {
+	if known := l.Leader; l.Running[Failovers] == 0 || known.Failover == 0 || known.AfterCut > 0 || known.Missed != "" {
+		return false
+	}
+	kind, _ := nemesis.Find(name)
+	return makesSilent(kind)
 }
 
 // silences reports whether one of some steps makes a node silent.

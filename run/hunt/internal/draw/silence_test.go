@@ -59,3 +59,27 @@ func TestBeat_FirstTurns(t *testing.T) {
 		}
 	}
 }
+
+// While a run times a cut, the others have no cut and no pause: a kill says little about those.
+func TestSilence_WaitsForItsTime(t *testing.T) {
+	s := surveyOf(t, Base{Text: []byte(store), Without: allBut("kill", "partition", "pause")})
+	for name, c := range map[string]struct {
+		leader  Leadership
+		running int
+		want    bool
+	}{
+		"only the kill is timed":  {Leadership{Failover: time.Second}, 1, false},
+		"both are timed":          {Leadership{Failover: time.Second, AfterCut: time.Minute}, 1, true},
+		"no node has taken over":  {Leadership{Failover: time.Second, Missed: "partition"}, 1, true},
+		"the run is over in vain": {Leadership{Failover: time.Second}, 0, true},
+	} {
+		c.leader.Known, c.leader.Leads = true, true
+		l, silent := Lessons{Leader: c.leader, Running: map[string]int{Failovers: c.running}}, false
+		for n := range 8 {
+			byRecipe(t, s, mixed, l, n+1).Nemesis.Each(func(s *step) { silent = silent || isSilence(*s) })
+		}
+		if silent != c.want {
+			t.Errorf("%s: a run has a cut or a pause: %v", name, silent)
+		}
+	}
+}
