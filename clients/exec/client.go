@@ -106,15 +106,15 @@ func (c *client) connect(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("open: %w", err)
 	}
+	ctx, cancel := context.WithTimeout(ctx, openTime)
+	defer cancel()
 	if c.program == nil {
-		p, err := c.session.start(c.node)
+		p, err := c.session.start(ctx, c.node)
 		if err != nil {
 			return fmt.Errorf("the client program did not start: %w", err)
 		}
 		c.program = p
 	}
-	ctx, cancel := context.WithTimeout(ctx, openTime)
-	defer cancel()
 	err := c.command(ctx, "open")
 	if errors.Is(err, errSilent) {
 		err = fmt.Errorf("%w; does the program flush its standard output?", err)

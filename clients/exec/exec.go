@@ -114,7 +114,9 @@ func (c Command) expanded() Command {
 
 // Dial makes a client outside of a run: nobody hears of its errors but those who ask it.
 func (d *Driver) Dial(n cluster.Node) workload.Client {
-	return newSession(d, clients.Run{Report: func(cluster.Incident) {}}).Dial(n)
+	s := newSession(d, clients.Run{Report: func(cluster.Incident) {}})
+	s.forkers = nil // nothing would end them
+	return s.Dial(n)
 }
 
 // Start looks for the program.

@@ -4,16 +4,10 @@ import (
 	"bufio"
 	"context"
 	"errors"
-	"fmt"
 	"os"
-	"os/exec"
-	"runtime"
 	"sync"
 	"syscall"
 	"time"
-
-	"schism/internal/child"
-	"schism/internal/wait"
 )
 
 const (
@@ -27,21 +21,16 @@ const (
 
 // program is a running client program.
 type program struct {
-	cmd    *exec.Cmd
+	*process
 	stdin  *os.File
 	stdout *os.File
 	lines  *bufio.Reader // of stdout
 	stderr *output
-
-	gone   chan struct{} // closed when it has ended, with everything that it started
 	ending sync.Once
 }
 
-// start starts a program in a process group of its own: an interrupt typed at the terminal must not
-// reach it, and a kill must reach what it started.
-func start(command Command, dir string, env []string, log *nodeLog) (_ *program, err error) {
-	p := &program{gone: make(chan struct{}), cmd: exec.Command(command[0], command[1:]...)}
-	p.cmd.Dir, p.cmd.Env, p.cmd.SysProcAttr = dir, env, child.InGroup(0)
+// start starts a program, and connects its standard files.
+func start(launch launcher, log *nodeLog) (_ *program, err error) {
 	childIn, stdin, errIn := os.Pipe()
 	stdout, childOut, errOut := os.Pipe()
 	stderr, childErr, errErr := os.Pipe()
@@ -57,36 +46,13 @@ func start(command Command, dir string, env []string, log *nodeLog) (_ *program,
 	if err := errors.Join(errIn, errOut, errErr); err != nil {
 		return nil, err
 	}
-	p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr = childIn, childOut, childErr
-	p.stdin, p.stdout, p.lines = stdin, stdout, bufio.NewReaderSize(stdout, 64<<10)
-	started := make(chan error)
-	go p.live(started)
-	if err := <-started; err != nil {
+	p := &program{stdin: stdin, stdout: stdout, lines: bufio.NewReaderSize(stdout, 64<<10)}
+	if p.process, err = launch(childIn, childOut, childErr); err != nil {
 		return nil, err
 	}
-	p.stderr = log.follow(stderr, p.cmd.Process.Pid)
+	p.stderr = log.follow(stderr, p.pid)
 	return p, nil
 }
-
-// live starts the process and waits for its end. On Linux the kernel kills a process when the
-// thread that started it ends, so this thread must live as long, and no other goroutine may use it.
-func (p *program) live(started chan<- error) {
-	runtime.LockOSThread()
-	err := p.cmd.Start()
-	started <- err
-	if err != nil {
-		return
-	}
-	_ = p.cmd.Wait() // ProcessState has the status
-	p.signal(syscall.SIGKILL)
-	close(p.gone)
-}
-
-// signal reaches the program and what it started. An error means that none of them is left.
-func (p *program) signal(s syscall.Signal) { _ = syscall.Kill(-p.group(), s) }
-
-// group is the number of its process group.
-func (p *program) group() int { return p.cmd.Process.Pid }
 
 var errSilent = errors.New("no answer in time")
 
@@ -157,8 +123,6 @@ func (p *program) hear() {
 	}
 }
 
-func (p *program) ended() bool { return wait.Over(p.gone) }
-
 // death says how the program ended, after it has closed its output.
 func (p *program) death() error {
 	select {
@@ -166,7 +130,7 @@ func (p *program) death() error {
 	case <-time.After(grace):
 		return errors.New("the client program closed its standard output")
 	}
-	how := fmt.Sprintf("the client program ended: %v", p.cmd.ProcessState)
+	how := "the client program ended: " + p.howEnded()
 	if last := p.stderr.lastLine(); last != "" {
 		how += ": " + last
 	}

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"schism/clients"
@@ -29,11 +30,13 @@ type session struct {
 	closed   bool
 	program  string // the first word of the command, from the first program on
 	running  map[*program]bool
+	forkers  map[string]*forker // by their environment; nil: it has none
 	watchdog *watchdog.Watchdog // from the first program on
 }
 
 func newSession(d *Driver, r clients.Run) *session {
-	s := &session{driver: d, run: r, log: &log{dir: r.Dir, copy: r.Stderr}, running: make(map[*program]bool)}
+	s := &session{driver: d, run: r, log: &log{dir: r.Dir, copy: r.Stderr}, running: make(map[*program]bool),
+		forkers: make(map[string]*forker)}
 	if d.Image != "" {
 		s.id, s.network = strconv.FormatUint(rand.Uint64(), 36), sharedNetwork()
 	}
@@ -43,43 +46,73 @@ func newSession(d *Driver, r clients.Run) *session {
 // Dial makes a client of a node. Its program starts with Open or with the first operation.
 func (s *session) Dial(n cluster.Node) workload.Client { return &client{session: s, node: n} }
 
+var errOver = errors.New("the run is over")
+
 // start runs the program for a client of a node.
-func (s *session) start(n cluster.Node) (*program, error) {
+func (s *session) start(ctx context.Context, n cluster.Node) (*program, error) {
+	launch, f, err := s.launcher(n)
+	if err != nil {
+		return nil, err
+	}
+	if f != nil {
+		select {
+		case <-f.ready:
+		case <-ctx.Done():
+			return nil, fmt.Errorf("its libraries still load: %w", ctx.Err())
+		}
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
-		return nil, errors.New("the run is over")
+		return nil, errOver
+	}
+	p, err := start(launch, s.log.of(n.Name))
+	if err != nil {
+		return nil, err
+	}
+	s.running[p] = true
+	go s.await(p)
+	if err := s.watchdog.Add(p.pid); err != nil {
+		p.end()
+		return nil, err
+	}
+	return p, nil
+}
+
+// launcher returns that for the programs of a node, and the forker that it uses, if any.
+func (s *session) launcher(n cluster.Node) (_ launcher, f *forker, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return nil, nil, errOver
 	}
 	if s.watchdog == nil {
-		w, err := watchdog.New()
-		if err != nil {
-			return nil, err
+		if s.watchdog, err = watchdog.New(); err != nil {
+			return nil, nil, err
 		}
-		s.watchdog = w
 	}
 	environment, err := s.driver.environment(n)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	command := s.driver.Exec.expanded()
 	if s.driver.Image != "" {
 		command = s.contained(command)
 	}
 	if s.program == "" {
-		s.program = withoutShim(command[0], s.driver.Dir, environment)
+		s.program = s.driver.interpreter(command[0], environment)
 	}
-	command[0] = s.program
-	p, err := start(command, s.driver.Dir, environment, s.log.of(n.Name))
-	if err != nil {
-		return nil, err
+	if command[0] = s.program; s.forkers == nil || !forks(command) {
+		return spawn(command, s.driver.Dir, environment), nil, nil
 	}
-	s.running[p] = true
-	go s.await(p)
-	if err := s.watchdog.Add(p.group()); err != nil {
-		p.end()
-		return nil, err
+	key := strings.Join(environment, "\x00") // a library may read any variable when it loads
+	if f = s.forkers[key]; f == nil {
+		if f, err = newForker(command, s.driver.Dir, environment); err != nil {
+			return nil, nil, err
+		}
+		s.forkers[key] = f
 	}
-	return p, nil
+	return f.launch, f, nil
 }
 
 // await forgets a program when it is gone.
@@ -89,7 +122,7 @@ func (s *session) await(p *program) {
 	defer s.mu.Unlock()
 	if s.running[p] {
 		delete(s.running, p)
-		_ = s.watchdog.Remove(p.group()) // the next start reports a dead watchdog
+		_ = s.watchdog.Remove(p.pid) // the next start reports a dead watchdog
 	}
 }
 
@@ -124,6 +157,9 @@ func (s *session) Close() {
 	}
 	for _, p := range all {
 		s.await(p)
+	}
+	for _, f := range s.forkers {
+		f.close()
 	}
 	if s.driver.Image != "" {
 		s.removeContainers()

@@ -16,7 +16,7 @@ const checkPauses = "the pauses of the check recovery"
 
 // pausing is hooks.Hunt.Pausing for a run of the search, or for a repetition of an anomaly from
 // before the pauses. Only ordinary runs of the search pause nodes if the system fails over slowly.
-// They count the test as in vain as soon as it takes long, because their verdict comes minutes later.
+// They count the test as in vain once it takes long, because their verdict comes minutes later.
 func (h *hunt) pausing(s *scenario.Scenario, on *reuse) (done func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
