@@ -19,11 +19,18 @@ import (
 //go:embed forker.py
 var forkerSource string
 
-// forks reports whether a command only runs a script in Python. On macOS, system libraries do not
-// survive a fork.
-func forks(c Command) bool {
-	return runtime.GOOS == "linux" && len(c) > 1 && strings.HasSuffix(c[1], ".py") &&
-		strings.TrimRight(filepath.Base(c[0]), ".0123456789") == "python"
+// forkerOf returns the command of a forker, or nil unless a command only runs a script in Python.
+// On macOS, system libraries do not survive a fork.
+func forkerOf(c Command) Command {
+	script := 1
+	for script < len(c) && slices.Contains([]string{"-u", "-B", "-E", "-I", "-O", "-s", "-S"}, c[script]) {
+		script++
+	}
+	if runtime.GOOS != "linux" || script == len(c) || !strings.HasSuffix(c[script], ".py") ||
+		strings.TrimRight(filepath.Base(c[0]), ".0123456789") != "python" {
+		return nil
+	}
+	return slices.Concat(c[:script], Command{"-c", forkerSource}, c[script:])
 }
 
 // forker is the interpreter for the programs with one environment.
@@ -48,8 +55,7 @@ func newForker(c Command, dir string, env []string) (f *forker, err error) {
 	f = &forker{socket: os.NewFile(uintptr(ends[0]), "forker"), ready: make(chan struct{}), usual: spawn(c, dir, env)}
 	theirs := os.NewFile(uintptr(ends[1]), "forker")
 	defer theirs.Close()
-	launch := spawn(slices.Concat(c[:1], Command{"-c", forkerSource}, c[1:]), dir, env)
-	if f.process, err = launch(theirs, theirs, theirs); err != nil {
+	if f.process, err = spawn(forkerOf(c), dir, env)(theirs, theirs, theirs); err != nil {
 		return nil, errors.Join(err, f.socket.Close())
 	}
 	go func() {

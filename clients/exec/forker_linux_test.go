@@ -24,6 +24,7 @@ const loads = "print('noise', file=__import__('sys').stderr)\nwith open('loads',
 // counting is the rest of a script. It counts its requests in its answers, and exits at a write.
 const counting = `
 assert __name__ == "__main__" and sys.argv == ["client.py", "one"] and os.path.isfile(__file__)
+assert sys.dont_write_bytecode
 with open("pids", "a") as f: print(os.getpid(), os.getppid(), file=f)
 for count, line in enumerate(sys.stdin, 1):
     if "write" in line: sys.exit("it cannot write")
@@ -59,7 +60,7 @@ func TestForker(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			d := &exec.Driver{Exec: exec.Command{"python3", "client.py", "one"}, Dir: dir}
+			d := &exec.Driver{Exec: exec.Command{"python3", "-B", "client.py", "one"}, Dir: dir}
 			s, err := d.Start(clients.Run{Report: func(i cluster.Incident) { t.Error(i) }})
 			if err != nil {
 				t.Fatal(err)
@@ -89,14 +90,20 @@ func TestForker(t *testing.T) {
 	}
 }
 
-// BenchmarkStart starts the example in Python until it has connected, and ends it. With an
-// option for the interpreter, no program is forked.
+// BenchmarkStart starts the example in Python until it has connected, and ends it. With env,
+// no program is forked.
 func BenchmarkStart(b *testing.B) {
 	testenv.NeedProgram(b, "python", "python3")
 	server := httptest.NewServer(nil)
 	defer server.Close()
-	for _, command := range []exec.Command{{"python3", "client.py"}, {"python3", "-u", "client.py"}} {
-		b.Run(strings.Join(command, " "), func(b *testing.B) {
+	path, err := osexec.Command("python3", "-c", "import sys; print(sys.executable, end='')").Output() // no shim
+	if err != nil {
+		b.Fatal(err)
+	}
+	for name, command := range map[string]exec.Command{
+		"forked": {string(path), "client.py"}, "alone": {"env", string(path), "client.py"},
+	} {
+		b.Run(name, func(b *testing.B) {
 			s, err := (&exec.Driver{Exec: command, Dir: examples}).Start(clients.Run{})
 			if err != nil {
 				b.Fatal(err)

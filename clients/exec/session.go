@@ -102,7 +102,7 @@ func (s *session) launcher(n cluster.Node) (_ launcher, f *forker, err error) {
 	if s.program == "" {
 		s.program = s.driver.interpreter(command[0], environment)
 	}
-	if command[0] = s.program; s.forkers == nil || !forks(command) {
+	if command[0] = s.program; s.forkers == nil || forkerOf(command) == nil {
 		return spawn(command, s.driver.Dir, environment), nil, nil
 	}
 	key := strings.Join(environment, "\x00") // a library may read any variable when it loads
