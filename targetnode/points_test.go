@@ -100,9 +100,12 @@ func TestFailpoint_CrashInSnapshot(t *testing.T) {
 	want["more"] = c.fill("more", 30)
 	c.awaitFirstIndex(m, 1)
 	c.awaitState(m, want)
-	if !m.has("snapshot") || m.has("snapshot.new") {
-		t.Errorf("in its second life: draft %t, snapshot %t", m.has("snapshot.new"), m.has("snapshot"))
-	}
+	await(t, bound, "a snapshot without a draft", func() string { // the node may just be writing the next one
+		if draft, snapshot := m.has("snapshot.new"), m.has("snapshot"); draft || !snapshot {
+			return fmt.Sprintf("in its second life: draft %t, snapshot %t", draft, snapshot)
+		}
+		return ""
+	})
 }
 
 func TestFailpoint_ErrorInSnapshot(t *testing.T) {
