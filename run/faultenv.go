@@ -40,10 +40,9 @@ func (r *run) demandsRecovery() bool { return slices.Contains(r.s.Checks, nodes.
 
 // newMonitor returns the owner of the question whether the system is back.
 func (r *run) newMonitor() *health.Monitor {
-	meter := machine.NewMeter()
 	m := &health.Monitor{
 		Observer: r.watch, Readers: r.s.Readers(), Writers: r.s.Writers(), Slowest: r.s.Slowest(),
-		Crashed: r.journal.exited.has, Share: func() float64 { return processorShare(meter) },
+		Crashed: r.journal.exited.has, Share: machine.NewMeter().Share,
 		Disturbed: func() bool { return r.journal.exited.disturbed() || machine.MemoryKills() > r.journal.killsBefore },
 		Recovered: r.o.Hunt.Recovered, Disagreement: r.disagreement,
 	}
@@ -54,6 +53,3 @@ func (r *run) newMonitor() *health.Monitor {
 	m.Unconditional = r.s.Workload.Mix.Write > 0
 	return m
 }
-
-// processorShare is a variable for tests in virtual time.
-var processorShare = (*machine.Meter).Share

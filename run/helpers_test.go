@@ -14,7 +14,6 @@ import (
 	"schism/cluster"
 	"schism/history"
 	"schism/internal/testenv"
-	"schism/run/internal/machine"
 	"schism/run/internal/memory"
 	"schism/run/runtest"
 	"schism/scenario"
@@ -23,7 +22,6 @@ import (
 func TestMain(m *testing.M) {
 	testenv.MostlyWaiting()
 	memory.Register()
-	processorShare = func(*machine.Meter) float64 { return 1 }
 	os.Exit(m.Run())
 }
 

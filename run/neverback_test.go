@@ -121,8 +121,7 @@ func TestRun_CrashedAfterRestart(t *testing.T) {
 		}, []string{plain, early}, 1, checker.Invalid, "No recovery: n3 still does not serve"},
 	} {
 		virtually(t, name, func(t *testing.T) {
-			defer func(usual func(*machine.Meter) float64) { processorShare = usual }(processorShare)
-			processorShare = func(*machine.Meter) float64 { return c.share }
+			defer machine.Pretend(c.share)()
 			o := inMemory(t)
 			changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster { return restarting{m, c.then} })
 			outcome, h := mustRun(t.Context(), t, cutLeader(t, append(c.set, "cluster.nodes=3")...), o)

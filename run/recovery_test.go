@@ -158,9 +158,8 @@ func TestRun_Recovery(t *testing.T) {
 			if c.end == 0 && !slices.Contains(always, name) {
 				testenv.Need(t, "slow", nil) // minutes of virtual time cost half a second each
 			}
-			defer func(usual func(*machine.Meter) float64) { processorShare = usual }(processorShare)
 			if c.share > 0 {
-				processorShare = func(*machine.Meter) float64 { return c.share }
+				defer machine.Pretend(c.share)()
 			}
 			o := inMemory(t)
 			o.GiveUp, o.StopAt = c.giveUp, c.stopAt
@@ -412,8 +411,7 @@ func (c spinning) ProcessorTime(_ context.Context, node string) (time.Duration, 
 
 // A busy machine excuses a silent node only as far as it has kept the processors from that node.
 func TestRun_StuckNodeSpins(t *testing.T) {
-	defer func(usual func(*machine.Meter) float64) { processorShare = usual }(processorShare)
-	processorShare = func(*machine.Meter) float64 { return 0.1 }
+	defer machine.Pretend(0.1)()
 	for node, c := range map[string]struct {
 		want checker.Verdict
 		why  string

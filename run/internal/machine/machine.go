@@ -70,6 +70,19 @@ func Sees() bool {
 // a process that lacked time would have used that.
 func (m *Meter) Share() float64 {
 	const enoughIdle = 0.1
+	if pretended > 0 {
+		return pretended
+	}
 	load := number(proc("loadavg"), "", 0) / float64(runtime.NumCPU())
 	return min(1, max(1/max(1, load), m.Idle()/enoughIdle))
+}
+
+var pretended float64
+
+// Pretend fixes the result of Share until undo is called. The load of the real machine means
+// nothing to a test in virtual time.
+func Pretend(share float64) (undo func()) {
+	before := pretended
+	pretended = share
+	return func() { pretended = before }
 }

@@ -10,16 +10,18 @@ import (
 	"schism/cluster/wallclock"
 	"schism/configs/strictyaml"
 	"schism/history"
+	"schism/run/internal/machine"
 	"schism/scenario"
 	"schism/systems"
 )
 
 // Register lets scenarios name two systems. The nodes of memory show who leads and what they hold.
-// plain-memory is the same store without any optional ability.
+// plain-memory is the same store without any optional ability. The machine then seems idle.
 func Register() {
 	// Each run asks for this, and the answer is kept. The first call tries it on a real process, which
 	// does not work in virtual time.
 	_ = wallclock.Available()
+	machine.Pretend(1)
 	newDriver := func() clients.Driver { return new(driver) }
 	scenario.AddSystem(scenario.SystemKind{Name: "memory", Driver: newDriver,
 		New: func() systems.System { return new(system) }})
