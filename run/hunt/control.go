@@ -39,45 +39,41 @@ func (e *examiner) control(ctx context.Context, f *Finding, now *shrink.Candidat
 	if err != nil {
 		return err
 	}
-	e.update(func() {
-		switch {
-		case c.Scenario != nil:
-			err = e.writeControl(f, c, t)
-		case runs == 0:
-			e.o.Say("%s has no control: its own scenario is valid too often", f.Name)
-		case !f.Ready || f.Control != "":
-			e.o.Say("%s has no control: without any one fault or setting, it is not valid %d times. Its last attempt: %s",
-				f.Name, runs, cmp.Or(t.spoiled, "the runs proved nothing"))
-		}
-		if c.Scenario == nil {
-			f.Control = ""
-			e.remove(e.controlFile(f))
-		}
-		f.Ready, f.Examined = err == nil, last && err == nil
-		if last {
-			f.Rejected = nil
-		}
-	})
+	switch {
+	case c.Scenario != nil:
+		err = e.writeControl(f, c, t)
+	case runs == 0:
+		e.o.Say("%s has no control: its own scenario is valid too often", f.Name)
+	case !f.Ready || f.Control != "":
+		e.o.Say("%s has no control: without any one fault or setting, it is not valid %d times. Its last attempt: %s",
+			f.Name, runs, cmp.Or(t.spoiled, "the runs proved nothing"))
+	}
+	if c.Scenario == nil {
+		f.Control = ""
+		e.remove(e.controlFile(f))
+	}
+	f.Ready, f.Examined = err == nil, last && err == nil
+	if last {
+		f.Rejected = nil
+	}
 	return err
 }
 
 // improve is adopt for a finding that may have a control. It then needs one for the new scenario,
 // so the two files always belong together.
-func (e *examiner) improve(
-	ctx context.Context, f *Finding, s *shrink.Candidate, t tally, also func(),
-) (done bool, err error) {
+func (e *examiner) improve(ctx context.Context, f *Finding, s *shrink.Candidate, t tally) (done bool, err error) {
 	if f.Control == "" {
-		return true, e.adopt(f, s, t, also)
+		err = e.adopt(f, s, t)
+		return err == nil, err
 	}
 	c, valid, err := e.findControl(ctx, f, s, controlRuns(t.found, t.runs))
 	if err != nil || c.Scenario == nil {
 		return false, err
 	}
-	failed := e.adopt(f, s, t, func() {
-		also()
-		err = e.writeControl(f, c, valid)
-	})
-	return true, cmp.Or(failed, err)
+	if err := e.adopt(f, s, t); err != nil {
+		return false, err
+	}
+	return true, e.writeControl(f, c, valid)
 }
 
 // findControl looks for a scenario that is valid so many times, and differs as little as possible
@@ -86,13 +82,11 @@ func (e *examiner) findControl(
 	ctx context.Context, f *Finding, now *shrink.Candidate, runs int,
 ) (none shrink.Change, t tally, err error) {
 	for _, c := range e.controls(f, now) {
-		e.locked(func() { // such runs are not valid, so they cannot make a control
-			e.ends.anomaly = f.Anomalies[0]
-			if f.slow() {
-				e.ends.giveUp = 3 * e.state.Learned.usualRecovery(c.Scenario)
-			}
-			shrink.Fit(c.Scenario, e.state.Learned.Startup)
-		})
+		e.ends.anomaly = f.Anomalies[0] // such runs are not valid, so they cannot make a control
+		if f.slow() {
+			e.ends.giveUp = 3 * e.state.Learned.usualRecovery(c.Scenario)
+		}
+		shrink.Fit(c.Scenario, e.state.Learned.Startup)
 		t, err = e.repeat(ctx, f, c.Scenario, "a control "+c.What, func(t tally) int {
 			if t.valid+t.vacuous+t.cut < t.runs || t.vacuous > runs/2 {
 				return 0
@@ -113,8 +107,7 @@ func (e *examiner) findControl(
 // whose runs were not all valid during the shrinking: another bug may leave them stuck for minutes.
 // A control may have the anomalies that no run can avoid.
 func (e *examiner) controls(f *Finding, now *shrink.Candidate) []shrink.Change {
-	var allowed []string
-	e.locked(func() { allowed = e.state.causes().Unavoidable(f.asCause(), slices.Index(e.state.Findings, f)) })
+	allowed := e.state.causes().Unavoidable(f.asCause(), slices.Index(e.state.Findings, f))
 	var first, clean, troubled []shrink.Change
 	for c := range now.Controls() {
 		t, err := e.tallyOf(f, c.Scenario)

@@ -41,6 +41,7 @@ nemesis: [{at: 1s, sequence: [{pause: one, for: 1s}, {kill: one, for: 1s}]}]
 			Needs: causes.Effects(cause)}
 		h := seenIn(t, play)
 		h.state.Findings = []*Finding{f}
+		h.mu.Lock()
 		if err := errors.Join(h.examiner.count(t.Context(), f, now), h.examiner.control(t.Context(), f, now)); err != nil {
 			t.Fatal(err)
 		}
@@ -63,6 +64,7 @@ func TestControl_TooRare(t *testing.T) {
 		f := &Finding{Name: "lost-write-1", Anomalies: []string{"lost-write"}, Runs: []int{1}, Failed: failed, Of: 30,
 			Stage: controlling}
 		h := seenIn(t, play)
+		h.mu.Lock()
 		if err := h.examiner.control(t.Context(), f, now); err != nil {
 			t.Fatal(err)
 		}
@@ -87,6 +89,7 @@ func TestControl_Spoiled(t *testing.T) {
 		Stage: controlling}
 	var said string
 	h.o.Say = func(format string, args ...any) { said += fmt.Sprintf(format, args...) }
+	h.mu.Lock()
 	if err := h.examiner.control(t.Context(), f, now); err != nil || !strings.Contains(said, "last attempt: n2 exited") {
 		t.Errorf("the hunt says %q; error: %v", said, err)
 	}

@@ -31,31 +31,31 @@ func (e *examiner) count(ctx context.Context, f *Finding, now *shrink.Candidate)
 	}
 	if t.found == 0 && !f.Unshrunk {
 		e.o.Say("%s has shrunk too far: none of %d runs finds it; it gets its first scenario back", f.Name, t.runs)
-		e.update(func() {
-			f.Unshrunk = true
-			e.startOver(f)
-		})
+		f.Unshrunk = true
+		e.startOver(f)
 		return nil
 	}
 	if always(t) {
 		t = t.after(f)
 	}
-	err = e.adopt(f, now, t, func() {
-		e.o.Say("%s: %d of %d runs of %s find it", f.Name, f.Failed, f.Of, e.file(f))
-		f.Stage = controlling
-	})
-	if err != nil || 2*t.found > t.runs || f.slow() { // its second count would take minutes
+	if err := e.adopt(f, now, t); err != nil {
 		return err
+	}
+	e.o.Say("%s: %d of %d runs of %s find it", f.Name, f.Failed, f.Of, e.file(f))
+	f.Stage = controlling
+	if 2*t.found > t.runs || f.slow() { // its second count would take minutes
+		return nil
 	}
 	for c := range now.InRounds(t.shortest) {
 		longer, t, err := e.sample(ctx, f, c, mostly)
 		if err != nil || t.found < confirm {
 			return err
 		}
-		_, err = e.improve(ctx, f, longer, t, func() {
+		done, err := e.improve(ctx, f, longer, t)
+		if done {
 			e.o.Say("%s comes back more often with %s", f.Name, c.What)
 			f.Stage = counting
-		})
+		}
 		return err
 	}
 	return nil

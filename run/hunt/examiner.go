@@ -15,6 +15,9 @@ import (
 // examiner improves the findings of a hunt, step by step, while the search goes on. It saves the
 // state after each step, so a resumed hunt loses little. Each step has its own copy of the
 // examiner. The package comment lists the steps.
+//
+// The search changes findings too. So a step holds the lock of the hunt, except while it waits for
+// its runs, or does slow work on data of its own.
 type examiner struct {
 	findings
 	host
@@ -26,6 +29,7 @@ type examiner struct {
 // host is what an examiner needs of its hunt.
 type host interface {
 	locked(do func())
+	unlocked(do func())
 	update(change func())
 	playAgain(ctx context.Context, s *scenario.Scenario, dir string, ends shortcuts) (*checker.Result, error)
 	addRun(dir string, r *checker.Result) error
@@ -83,14 +87,13 @@ func (e *examiner) admit(ctx context.Context) (f *Finding) {
 }
 
 // step examines a finding that admit has returned, and then frees it.
-func (e *examiner) step(ctx context.Context, f *Finding) error {
-	err := e.examine(ctx, f)
-	if err == nil {
-		e.dropRuns(f)
-	} else if errors.Is(err, errLater) {
-		err = nil
-	}
+func (e *examiner) step(ctx context.Context, f *Finding) (err error) {
 	e.update(func() {
+		if err = e.examine(ctx, f); err == nil {
+			e.dropRuns(f)
+		} else if errors.Is(err, errLater) {
+			err = nil
+		}
 		f.doing = ""
 		e.reassign()
 	})
@@ -100,16 +103,14 @@ func (e *examiner) step(ctx context.Context, f *Finding) error {
 // examine takes a finding through its next step.
 func (e *examiner) examine(ctx context.Context, f *Finding) error {
 	now, err := e.read(f)
-	doubt := 0
-	e.locked(func() { doubt = e.state.nextDoubt(f) })
-	switch {
+	switch doubt := e.state.nextDoubt(f); {
 	case doubt > 0:
 		return e.testFurther(ctx, f, doubt)
 	case f.Examined: // its doubtful run has gone to another finding
 		return nil
 	case err != nil: // its run still proves it
 		e.o.Say("! %s cannot be examined: %v", f.Name, err)
-		e.update(func() { f.Examined = true })
+		f.Examined = true
 		return nil
 	case f.Known != "":
 		return e.testOthers(ctx, f)
@@ -137,35 +138,31 @@ func (e *examiner) startOver(f *Finding) {
 }
 
 // adopt makes a scenario that of a finding, with the count and the report of its own runs.
-func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally, also func()) (err error) {
-	e.update(func() {
-		next := *f
-		next.Failed, next.Of = t.failedBefore+t.found, t.before+t.runs
-		if t.unproved {
-			next.Failed, next.Of = 0, 0
+func (e *examiner) adopt(f *Finding, s *shrink.Candidate, t tally) (err error) {
+	next := *f
+	next.Failed, next.Of = t.failedBefore+t.found, t.before+t.runs
+	if t.unproved {
+		next.Failed, next.Of = 0, 0
+	}
+	proved := exists(t.dir)
+	if proved {
+		next.describe(f.Anomalies[0], message(t.last, f.Anomalies[0]), causes.LastWords(t.last))
+		err = move(t.dir, e.path(f.Name))
+	}
+	if err := cmp.Or(err, e.write(&next, s)); err != nil {
+		return err
+	}
+	f.Failed, f.Of, f.Message, f.LastWords, f.Took = next.Failed, next.Of, next.Message, next.LastWords, t.longest
+	f.Recipe, f.Has, f.Calm = next.Recipe, next.Has, t.calm
+	f.Shows = union(f.Anomalies[:1:1], t.usual()) // what is gone may have had anomalies of its own
+	for _, name := range t.shows {
+		if f.Stage == counting {
+			f.add(name, elsewhere(message(t.latest[name], name)), causes.LastWords(t.latest[name]))
 		}
-		proved := exists(t.dir)
-		if proved {
-			next.describe(f.Anomalies[0], message(t.last, f.Anomalies[0]), causes.LastWords(t.last))
-			err = move(t.dir, e.path(f.Name))
-		}
-		err = cmp.Or(err, e.write(&next, s))
-		if err != nil {
-			return
-		}
-		f.Failed, f.Of, f.Message, f.LastWords, f.Took = next.Failed, next.Of, next.Message, next.LastWords, t.longest
-		f.Recipe, f.Has, f.Calm = next.Recipe, next.Has, t.calm
-		f.Shows = union(f.Anomalies[:1:1], t.usual()) // what is gone may have had anomalies of its own
-		for _, name := range t.shows {
-			if f.Stage == counting {
-				f.add(name, elsewhere(message(t.latest[name], name)), causes.LastWords(t.latest[name]))
-			}
-		}
-		if proved {
-			f.quote(t.last)
-			f.Early = t.early
-		}
-		also()
-	})
-	return err
+	}
+	if proved {
+		f.quote(t.last)
+		f.Early = t.early
+	}
+	return nil
 }

@@ -102,7 +102,7 @@ func TestAttempt_Stalls(t *testing.T) {
 			return &checker.Result{Verdict: checker.Vacuous, Worth: []checker.Worth{{Code: history.CodeWaited}}}, nil
 		}
 		began := time.Now()
-		if err := h.examiner.examine(t.Context(), f); err != nil {
+		if err := h.examiner.step(t.Context(), f); err != nil {
 			t.Fatal(err)
 		}
 		if took := time.Since(began); took > 25*time.Second || len(f.Rejected) != 1 {
@@ -234,7 +234,7 @@ func TestComeBack_Stalls(t *testing.T) {
 			giveUp.Store(int64(on.ends.giveUp))
 			return &checker.Result{Verdict: checker.Valid}, nil
 		}
-		if err := h.examiner.examine(t.Context(), h.state.Findings[0]); err != nil {
+		if err := h.examiner.step(t.Context(), h.state.Findings[0]); err != nil {
 			t.Fatal(err)
 		}
 		if got := time.Duration(giveUp.Load()); (got == 9*time.Second) != known {

@@ -58,12 +58,8 @@ func (s *State) nextDoubt(f *Finding) (best int) {
 
 // testFurther tests whether a run of a finding needs its further faults.
 func (e *examiner) testFurther(ctx context.Context, f *Finding, n int) (err error) {
-	var whole *shrink.Candidate
-	var others []string
-	e.locked(func() {
-		others = f.others(e.state.Seen[n])
-		whole, _ = e.scenarioOf(n, f.Anomalies[0]) // nil if its directory is gone
-	})
+	others := f.others(e.state.Seen[n])
+	whole, _ := e.scenarioOf(n, f.Anomalies[0]) // nil if its directory is gone
 	var without, with tally
 	if what := fmt.Sprintf("whether its faults explain run %d", n); whole != nil {
 		for c := range whole.Without(others) {
@@ -76,16 +72,14 @@ func (e *examiner) testFurther(ctx context.Context, f *Finding, n int) (err erro
 	if err != nil {
 		return err
 	}
-	e.update(func() {
-		switch {
-		case without.found > 0:
-			f.Tested = union(f.Tested, others)
-		case with.found >= confirm:
-			e.separate(f, n, with.share())
-		default:
-			e.state.Seen[n].Undecided = true
-		}
-	})
+	switch {
+	case without.found > 0:
+		f.Tested = union(f.Tested, others)
+	case with.found >= confirm:
+		e.separate(f, n, with.share())
+	default:
+		e.state.Seen[n].Undecided = true
+	}
 	return nil
 }
 

@@ -321,6 +321,13 @@ func (h *hunt) locked(do func()) {
 	do()
 }
 
+// unlocked gives the lock away for a while.
+func (h *hunt) unlocked(do func()) {
+	h.mu.Unlock()
+	defer h.mu.Lock()
+	do()
+}
+
 // update changes the state, saves it and shows it.
 func (h *hunt) update(change func()) {
 	h.mu.Lock()

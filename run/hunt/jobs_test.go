@@ -200,7 +200,7 @@ func TestRepeat_SlowRun(t *testing.T) {
 			return system(ctx, s, dir, on)
 		}
 		f, began := h.state.Findings[0], time.Now()
-		if err := h.examiner.examine(t.Context(), f); err != nil || f.Failed != 3 || time.Since(began) != 3*time.Second {
+		if err := h.examiner.step(t.Context(), f); err != nil || f.Failed != 3 || time.Since(began) != 3*time.Second {
 			t.Errorf("after %v: %s %v", time.Since(began), f.Often(), err)
 		}
 		if h.jobs.taken[repeating] != 0 {

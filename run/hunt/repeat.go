@@ -120,7 +120,9 @@ type trial struct {
 	dir    string
 	result *checker.Result
 	took   time.Duration
-	cut    bool // by one of the limits
+	cut    bool          // by one of the limits
+	early  bool          // it has the wanted anomaly only as an early read
+	calm   time.Duration // see Finding
 }
 
 // repeat runs a scenario as long as more returns a number above 0, and at most that many times at
@@ -134,19 +136,17 @@ func (e *examiner) repeat(
 	if err != nil {
 		return tally{}, err
 	}
-	e.locked(func() {
-		f.doing, e.since, t.wanted, t.lastWords = why, time.Now(), f.Anomalies[0], f.LastWords
-		e.ends.giveUp = cmp.Or(e.ends.calm, e.state.waitForStuck(f, s), e.ends.giveUp)
-	})
+	f.doing, e.since, t.wanted, t.lastWords = why, time.Now(), f.Anomalies[0], f.LastWords
+	e.ends.giveUp = cmp.Or(e.ends.calm, e.state.waitForStuck(f, s), e.ends.giveUp)
 	needed, enough := context.WithCancel(ctx)
 	over, begun, running := make(chan trial), 0, 0
-	defer func() {
+	defer e.unlocked(func() {
 		enough()
 		for range running {
 			e.remove((<-over).dir)
 			e.jobs.giveBack(repeating)
 		}
-	}()
+	})
 	for more(*t) > 0 && err == nil && !ended(ctx) {
 		yield, atOnce := e.mustWait(f)
 		if atOnce || yield && running == 0 {
@@ -154,19 +154,24 @@ func (e *examiner) repeat(
 		}
 		changed := e.jobs.next()
 		if !yield && running < more(*t) && e.jobs.take(repeating) {
-			err = e.catchUp(ctx)
-			go func(i int) { over <- e.try(needed, s, e.trialDir(f, i)) }(begun)
+			e.unlocked(func() { err = e.catchUp(ctx) })
+			go func(dir, wanted string) { over <- e.try(needed, s, dir, wanted) }(e.trialDir(f, begun), t.wanted)
 			begun, running = begun+1, running+1
 			continue
 		}
-		select {
-		case one := <-over:
+		var one trial
+		e.unlocked(func() {
+			select {
+			case one = <-over:
+			case <-changed:
+			case <-time.After(time.Second):
+			case <-ctx.Done():
+			}
+		})
+		if one.dir != "" {
 			e.jobs.giveBack(repeating)
 			running--
 			err = e.note(f, t, one)
-		case <-changed:
-		case <-time.After(time.Second):
-		case <-ctx.Done():
 		}
 	}
 	if ended(ctx) {
@@ -178,20 +183,16 @@ func (e *examiner) repeat(
 // mustWait charges a finding for its time. It reports whether another finding needs its place. The
 // runs that have begun may then finish, unless that finding has much shorter ones, or explains it.
 func (e *examiner) mustWait(f *Finding) (yield, atOnce bool) {
-	urgency, most := 0, e.jobs.steps()
-	e.locked(func() {
-		f.Spent, e.since = f.Spent+time.Since(e.since), time.Now()
-		yield = e.state.underway() >= most && e.state.outranked(f)
-		atOnce = yield && 3*e.state.took(e.state.next()) <= e.state.took(f) || e.state.explaining(f) != nil
-		yield = yield || e.state.ahead(f) >= most
-		urgency = e.state.urgency()
-	})
-	e.jobs.urge(urgency)
-	return yield, atOnce
+	most := e.jobs.steps()
+	f.Spent, e.since = f.Spent+time.Since(e.since), time.Now()
+	yield = e.state.underway() >= most && e.state.outranked(f)
+	atOnce = yield && 3*e.state.took(e.state.next()) <= e.state.took(f) || e.state.explaining(f) != nil
+	e.jobs.urge(e.state.urgency())
+	return yield || e.state.ahead(f) >= most, atOnce
 }
 
 // try plays one repetition.
-func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir string) trial {
+func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir, wanted string) trial {
 	if e.ends.limit > 0 {
 		var stop func()
 		ctx, stop = context.WithTimeout(ctx, e.ends.limit)
@@ -206,24 +207,30 @@ func (e *examiner) try(ctx context.Context, s *scenario.Scenario, dir string) tr
 		e.o.Say("! a repetition has no verdict: %v", err)
 	}
 	gaveUp := e.ends.calm > 0 && r != nil && (r.Verdict == checker.Unknown || waitsInVain(r))
-	return trial{dir, r, time.Since(began), ended(ctx) || gaveUp}
+	one := trial{dir: dir, result: r, took: time.Since(began), cut: ended(ctx) || gaveUp}
+	if r == nil || proofOf(r, wanted) == nil {
+		return one
+	}
+	if stored, err := shrink.Load(history.RunDir(dir), r); err == nil {
+		one.calm = stored.LongestCalm(proofOf(r, wanted))
+	}
+	if past, err := history.Load(history.RunDir(dir).History()); err == nil {
+		one.early = slices.Contains(causes.EarlyReads(past, r), wanted)
+	}
+	return one
 }
 
 // note counts a repetition. It keeps the directory of the last one that proves the anomaly.
 func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 	t.runs++
-	old, hasty, early, beyond := *t, e.ends.lag > 0, one.readsEarly(t.wanted), false
-	e.locked(func() { beyond = e.state.causes().BeyondEarlyReads(f.asCause()) })
+	old, hasty := *t, e.ends.lag > 0
 	switch {
-	case one.result == nil, early && beyond:
+	case one.result == nil, one.early && e.state.causes().BeyondEarlyReads(f.asCause()):
 	case e.ends.guess && seemsToHave(one.result, t.wanted),
 		hasty && slices.Contains(e.state.news(one.result), t.wanted):
 		t.found, t.unproved, t.longest = t.found+1, true, max(t.longest, one.took)
 	case t.add(one.result, e.state.news(one.result)):
-		t.longest, t.early = max(t.longest, one.took), early
-		if stored, err := shrink.Load(history.RunDir(one.dir), one.result); err == nil {
-			t.calm = max(t.calm, stored.LongestCalm(proofOf(one.result, t.wanted)))
-		}
+		t.longest, t.calm, t.early = max(t.longest, one.took), max(t.calm, one.calm), one.early
 		if t.dir == "" {
 			t.dir, err = os.MkdirTemp(e.path(trials), "found")
 		}
@@ -236,21 +243,13 @@ func (e *examiner) note(f *Finding, t *tally, one trial) (err error) {
 		t.cut, t.valid, t.vacuous = t.cut+1, old.valid, old.vacuous
 	}
 	if t.found == old.found && f.Share == 0 {
-		e.locked(func() { f.Missed++ })
+		f.Missed++
 	}
 	if !hasty && e.surprises(f, one.result) || e.firstStuck(one) {
-		return e.addRun(one.dir, one.result)
+		e.unlocked(func() { err = e.addRun(one.dir, one.result) })
+		return err
 	}
 	return os.RemoveAll(one.dir)
-}
-
-// readsEarly reports whether a repetition has an anomaly only as an early read.
-func (one trial) readsEarly(anomaly string) bool {
-	if one.result == nil || proofOf(one.result, anomaly) == nil {
-		return false
-	}
-	past, err := history.Load(history.RunDir(one.dir).History())
-	return err == nil && slices.Contains(causes.EarlyReads(past, one.result), anomaly)
 }
 
 // sample is repeat for a scenario that the finding may adopt, which it returns. Its runs end as
@@ -258,23 +257,23 @@ func (one trial) readsEarly(anomaly string) bool {
 func (e *examiner) sample(
 	ctx context.Context, f *Finding, c shrink.Change, more func(tally) int,
 ) (*shrink.Candidate, tally, error) {
-	e.locked(func() {
-		e.ends.anomaly = f.Anomalies[0]
-		if first := e.state.Seen[f.Runs[0]]; first != nil {
-			e.ends.live = slices.Contains(first.Live, f.Anomalies[0])
-		}
-		switch usual := e.state.Learned.usualRecovery(c.Scenario); {
-		case f.stuck():
-			e.ends.giveUp, e.ends.guess = usual, true
-			shrink.Hurry(c.Scenario, usual)
-		case f.Lags && isLoss(f.Anomalies[0]):
-			e.ends.giveUp, e.ends.lag = 5*usual, usual
-		case f.Lags:
-			e.ends.giveUp, e.ends.guess = usual, true
-		}
-		shrink.Fit(c.Scenario, e.state.Learned.Startup)
-	})
-	s, err := shrink.Brief(c.Scenario)
+	e.ends.anomaly = f.Anomalies[0]
+	if first := e.state.Seen[f.Runs[0]]; first != nil {
+		e.ends.live = slices.Contains(first.Live, f.Anomalies[0])
+	}
+	switch usual := e.state.Learned.usualRecovery(c.Scenario); {
+	case f.stuck():
+		e.ends.giveUp, e.ends.guess = usual, true
+		shrink.Hurry(c.Scenario, usual)
+	case f.Lags && isLoss(f.Anomalies[0]):
+		e.ends.giveUp, e.ends.lag = 5*usual, usual
+	case f.Lags:
+		e.ends.giveUp, e.ends.guess = usual, true
+	}
+	shrink.Fit(c.Scenario, e.state.Learned.Startup)
+	var s *shrink.Candidate
+	var err error
+	e.unlocked(func() { s, err = shrink.Brief(c.Scenario) }) // it parses the scenario for each setting
 	if err == nil && e.ends.guess {
 		c.Scenario, err = shrink.Impatient(c.Scenario, max(briefOutage, 2*e.ends.giveUp))
 	} else if err == nil && e.ends.calm > 0 {

@@ -20,7 +20,7 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 	var best *shrink.Candidate
 	var most tally
 	for i := 0; i < len(candidates); i++ {
-		e.locked(func() { e.ends.calm = e.state.patienceOfWaits(f) })
+		e.ends.calm = e.state.patienceOfWaits(f)
 		s, t, err := e.sample(ctx, f, candidates[i], func(t tally) int {
 			if e.outdone(f) {
 				return 0
@@ -47,12 +47,11 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 	if most.found < confirm-1 && e.tryAnother(f) {
 		return nil
 	}
-	untried := false
-	e.locked(func() { untried = slices.ContainsFunc(f.Runs[1:], e.state.fresh) })
+	untried := slices.ContainsFunc(f.Runs[1:], e.state.fresh)
 	if most.found == 0 && untried { // another run of the finding has better chances
 		return e.cameBack(f, best, most)
 	}
-	e.locked(func() { e.ends.calm = e.state.patienceOfWaits(f) })
+	e.ends.calm = e.state.patienceOfWaits(f)
 	s, t, err := e.sample(ctx, f, shrink.Change{Scenario: best.Scenario, What: "how rare it is"}, func(t tally) int {
 		if t.found >= confirm {
 			return 0
@@ -70,13 +69,11 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 // the anomaly is rare in all.
 func (e *examiner) tryAnother(f *Finding) (done bool) {
 	const mostStarts = 4
-	e.update(func() {
-		n, ok := e.untried(f)
-		if done = ok && len(slices.DeleteFunc(slices.Clone(f.Runs), e.state.fresh)) < mostStarts; done {
-			e.o.Say("%s is rare with the scenario of run %d; the hunt tries that of run %d", f.Name, f.Runs[0], n)
-			e.startFrom(f, n)
-		}
-	})
+	n, ok := e.untried(f)
+	if done = ok && len(slices.DeleteFunc(slices.Clone(f.Runs), e.state.fresh)) < mostStarts; done {
+		e.o.Say("%s is rare with the scenario of run %d; the hunt tries that of run %d", f.Name, f.Runs[0], n)
+		e.startFrom(f, n)
+	}
 	return done
 }
 
@@ -84,12 +81,9 @@ func (e *examiner) tryAnother(f *Finding) (done bool) {
 func (s *State) fresh(n int) bool { return s.Seen[n] == nil || !s.Seen[n].Fixed }
 
 // outdone reports whether the search has now shown a finding in a simpler and much shorter run.
-func (e *examiner) outdone(f *Finding) (yes bool) {
-	e.locked(func() {
-		first, best := f.Runs[0], e.simplest(f)
-		yes = best != first && 2*e.state.Seen[best].Took < e.state.Seen[first].Took
-	})
-	return yes
+func (e *examiner) outdone(f *Finding) bool {
+	first, best := f.Runs[0], e.simplest(f)
+	return best != first && 2*e.state.Seen[best].Took < e.state.Seen[first].Took
 }
 
 // mostly asks for runs until it is clear whether most of them find the anomaly.
@@ -101,5 +95,9 @@ func (e *examiner) cameBack(f *Finding, s *shrink.Candidate, t tally) error {
 	} else {
 		e.o.Say("%s comes back in %d of %d runs; now it shrinks", f.Name, t.found, t.runs)
 	}
-	return e.adopt(f, s, t, func() { f.Share, f.Examined = t.share(), t.found == 0 })
+	if err := e.adopt(f, s, t); err != nil {
+		return err
+	}
+	f.Share, f.Examined = t.share(), t.found == 0
+	return nil
 }

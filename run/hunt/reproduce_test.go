@@ -76,7 +76,7 @@ func TestComeBack_LastEpisode(t *testing.T) {
 		return ""
 	}), "{pause: one, for: 1m}, {kill: n1, for: 1s}")
 	f := h.state.Findings[0]
-	if err := h.examiner.examine(t.Context(), f); err != nil || f.Share != 1 || pauses.Load() != 1 {
+	if err := h.examiner.step(t.Context(), f); err != nil || f.Share != 1 || pauses.Load() != 1 {
 		t.Errorf("after %d pauses, it comes back in a share of %v; error: %v", pauses.Load(), f.Share, err)
 	}
 }

@@ -71,21 +71,16 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 	if f.Stage == shrinkingFaults && !f.Rechecked && !(f.stuck() && f.Share == 1) { // its count comes next
 		return e.recheck(ctx, f, now)
 	}
-	has, split := causes.Essential(e.traits(now)), false
-	e.update(func() {
-		switch same := e.state.causes().Same(slices.Index(e.state.Findings, f), has); {
-		case same < 0:
-			f.endStage(has)
-			if now.Scenario.Nemesis.OnDisk() { // under other faults, these often have causes of their own
-				f.Aliases = union(f.Aliases, causes.Consequences(f.Shows, nil))
-			}
-		case f.Split:
-			e.merge(f, e.state.Findings[same])
-		default: // the other finding must not hide a second cause
-			split = true
+	has := causes.Essential(e.traits(now))
+	switch same := e.state.causes().Same(slices.Index(e.state.Findings, f), has); {
+	case same < 0:
+		f.endStage(has)
+		if now.Scenario.Nemesis.OnDisk() { // under other faults, these often have causes of their own
+			f.Aliases = union(f.Aliases, causes.Consequences(f.Shows, nil))
 		}
-	})
-	if split {
+	case f.Split:
+		e.merge(f, e.state.Findings[same])
+	default: // the other finding must not hide a second cause
 		return e.split(ctx, f, has)
 	}
 	return nil
@@ -93,11 +88,9 @@ func (e *examiner) shrinkOnce(ctx context.Context, f *Finding, now *shrink.Candi
 
 // needless returns the faults of a finding's scenario that some of its runs have lacked.
 func (e *examiner) needless(f *Finding) (faults []string) {
-	e.locked(func() {
-		if common := e.state.causes().LikelyNeeds(slices.Index(e.state.Findings, f)); len(common) > 0 {
-			faults = besides(causes.OfFaults(causes.Essential(f.Has)), common)
-		}
-	})
+	if common := e.state.causes().LikelyNeeds(slices.Index(e.state.Findings, f)); len(common) > 0 {
+		faults = besides(causes.OfFaults(causes.Essential(f.Has)), common)
+	}
 	return faults
 }
 
@@ -158,13 +151,13 @@ func (e *examiner) attempt(ctx context.Context, f *Finding, c shrink.Change) err
 	if next == nil {
 		err = e.keepIfOther(f, c, t)
 	} else {
-		done, err = e.improve(ctx, f, next, t, func() {
-			e.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
-			f.narrow(attemptOf(c))
-		})
+		done, err = e.improve(ctx, f, next, t)
 	}
-	if err == nil && !done {
-		e.update(func() { f.Rejected = append(f.Rejected, attemptOf(c)) })
+	if done {
+		e.o.Say("%s is smaller: %s", f.Name, strings.TrimPrefix(c.What, shrink.AtOnce))
+		f.narrow(attemptOf(c))
+	} else if err == nil {
+		f.Rejected = append(f.Rejected, attemptOf(c))
 	}
 	return err
 }
@@ -180,13 +173,13 @@ func (e *examiner) recheck(ctx context.Context, f *Finding, now *shrink.Candidat
 		return err
 	}
 	if same != nil {
-		return e.adopt(f, now, t.after(f), func() { f.Rechecked = true })
+		err = e.adopt(f, now, t.after(f))
+		f.Rechecked = err == nil
+		return err
 	}
-	e.update(func() {
-		e.o.Say("%s is rarer than it seemed; the hunt looks for a better scenario", f.Name)
-		f.Share, f.Rechecked, f.Rejected = 0, true, nil
-		e.startOver(f)
-	})
+	e.o.Say("%s is rarer than it seemed; the hunt looks for a better scenario", f.Name)
+	f.Share, f.Rechecked, f.Rejected = 0, true, nil
+	e.startOver(f)
 	return nil
 }
 
@@ -199,7 +192,7 @@ func (e *examiner) asOften(
 ) (*shrink.Candidate, tally, error) {
 	times := tries(f.Share)
 	enough := max(2, int(math.Round(0.7*f.Share*float64(times))))
-	e.locked(func() { e.ends.limit, e.ends.calm = e.state.patience(f), e.state.patienceOfWaits(f) })
+	e.ends.limit, e.ends.calm = e.state.patience(f), e.state.patienceOfWaits(f)
 	next, t, err := e.sample(ctx, f, c, func(t tally) int {
 		if f.Stage == shrinkingFaults && !f.Rechecked && (t.runs < 2 || t.found == t.runs) {
 			return 2 - t.runs

@@ -51,7 +51,7 @@ func TestWrite_Names(t *testing.T) {
 	f := h.state.Findings[0]
 	for !f.Examined {
 		early := f.Stage == shrinkingFaults
-		if err := h.examiner.examine(t.Context(), f); err != nil {
+		if err := h.examiner.step(t.Context(), f); err != nil {
 			t.Fatal(err)
 		}
 		text, err := os.ReadFile(h.findings().file(f))
@@ -71,6 +71,7 @@ func TestAsOften_Misses(t *testing.T) {
 		h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: n1, for: 1s}")
 		f := h.state.Findings[0]
 		f.Share = share
+		h.mu.Lock()
 		for _, h.state.Learned.Startup = range []time.Duration{time.Second, 10 * time.Second} {
 			s, err := h.Parse("workload.stop=after-faults", "workload.duration=1h", "nemesis=[{at: 1s, for: 1s, pause: n1}]")
 			if err != nil {

@@ -17,12 +17,10 @@ import (
 
 // split runs a run of a finding again without the faults that the finding needs.
 func (e *examiner) split(ctx context.Context, f *Finding, needs []string) error {
-	var whole *shrink.Candidate
-	e.locked(func() { whole = e.mixedRun(f, needs) })
-	if err := e.runWithout(ctx, f, whole, needs); err != nil {
+	if err := e.runWithout(ctx, f, e.mixedRun(f, needs), needs); err != nil {
 		return err
 	}
-	e.update(func() { f.Split = true })
+	f.Split = true
 	return nil
 }
 
@@ -53,18 +51,16 @@ func (e *examiner) runWithout(ctx context.Context, f *Finding, whole *shrink.Can
 func (e *examiner) testOthers(ctx context.Context, f *Finding) error {
 	var whole *shrink.Candidate
 	var others []string
-	e.locked(func() {
-		for _, n := range f.Runs {
-			if others = f.untested(e.state.Seen[n]); others != nil {
-				whole, _ = e.scenarioOf(n, f.Anomalies[0]) // nil if its directory is gone
-				break
-			}
+	for _, n := range f.Runs {
+		if others = f.untested(e.state.Seen[n]); others != nil {
+			whole, _ = e.scenarioOf(n, f.Anomalies[0]) // nil if its directory is gone
+			break
 		}
-	})
+	}
 	if err := e.runWithout(ctx, f, whole, f.Needs); err != nil {
 		return err
 	}
-	e.update(func() { f.Tested, f.Examined = union(f.Tested, others), others == nil })
+	f.Tested, f.Examined = union(f.Tested, others), others == nil
 	return nil
 }
 
@@ -125,26 +121,23 @@ func (e *examiner) keepIfOther(f *Finding, c shrink.Change, t tally) error {
 	return e.keep(t)
 }
 
-func (e *examiner) keep(t tally) error {
-	if !exists(t.dir) {
-		return nil
+func (e *examiner) keep(t tally) (err error) {
+	if exists(t.dir) {
+		e.unlocked(func() { err = e.addRun(t.dir, t.last) })
 	}
-	return e.addRun(t.dir, t.last)
+	return err
 }
 
 // surprises reports whether a repetition has an anomaly that is unlike those of all findings, or a
 // loss that none explains with these faults. Up to half of all runs are repetitions, and they
 // strike where the system is weak.
-func (e *examiner) surprises(f *Finding, r *checker.Result) (yes bool) {
+func (e *examiner) surprises(f *Finding, r *checker.Result) bool {
 	if r == nil {
 		return false
 	}
-	e.locked(func() {
-		seen := &sighting{Anomalies: e.state.news(r), Has: f.Has}
-		yes = slices.ContainsFunc(seen.Anomalies, func(anomaly string) bool {
-			return e.state.causes().Unlike(anomaly, causes.LastWords(r)) ||
-				anomaly == checker.LostWrite && e.state.cause(anomaly, seen) == nil
-		})
+	seen := &sighting{Anomalies: e.state.news(r), Has: f.Has}
+	return slices.ContainsFunc(seen.Anomalies, func(anomaly string) bool {
+		return e.state.causes().Unlike(anomaly, causes.LastWords(r)) ||
+			anomaly == checker.LostWrite && e.state.cause(anomaly, seen) == nil
 	})
-	return yes
 }

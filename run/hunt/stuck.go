@@ -85,10 +85,9 @@ func (s *State) lacks(anomaly string) bool {
 
 // firstStuck reports whether a repetition of another anomaly has given up on its system, and
 // the hunt has not reported such a run yet.
-func (e *examiner) firstStuck(one trial) (yes bool) {
-	e.locked(func() { yes = e.state.lacks(checker.NoRecovery) && len(e.state.Undecided) == 0 })
-	return yes && !one.cut && !e.ends.guess && one.result != nil && one.result.Verdict == checker.Unknown &&
-		seemsStuck(one.result)
+func (e *examiner) firstStuck(one trial) bool {
+	return e.state.lacks(checker.NoRecovery) && len(e.state.Undecided) == 0 && !one.cut && !e.ends.guess &&
+		one.result != nil && one.result.Verdict == checker.Unknown && seemsStuck(one.result)
 }
 
 // usualRecovery returns a time in which the system comes back if it is not stuck.
