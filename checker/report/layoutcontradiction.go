@@ -58,6 +58,7 @@ func (sc *scene) arrows(rival, focus rect) *contradictionShape {
 // neither of them.
 func (sc *scene) contradictionLabels(w *contradiction, l *contradictionShape, region rect) []label {
 	clock, value := samples(l.clock), samples(l.value)
+	loop := slices.Concat(clock, value) // along one arrow, and back along the other
 	var middle [2]float64
 	for i := range clock {
 		middle[0] += (clock[i][0] + value[i][0]) / 2 / float64(len(clock))
@@ -70,12 +71,12 @@ func (sc *scene) contradictionLabels(w *contradiction, l *contradictionShape, re
 		near  func(box rect) float64 // cost of this position
 	}{
 		{w.verdict, "verdict", true, func(b rect) float64 { return b.distance(middle) }},
-		{w.clock, "clock", false, func(b rect) float64 { return nearOwn(b, clock, value) + between(b, clock, value) }},
-		{w.value, "value", false, func(b rect) float64 { return nearOwn(b, value, clock) + between(b, clock, value) }},
+		{w.clock, "clock", false, func(b rect) float64 { return nearOwn(b, clock, value) + between(b, loop) }},
+		{w.value, "value", false, func(b rect) float64 { return nearOwn(b, value, clock) + between(b, loop) }},
 	}
 	var labels []label
 	var taken []rect
-	obstacles := slices.Concat(clock, value)
+	obstacles := slices.Clone(loop)
 	for _, f := range sc.folds {
 		for y := region.y; y < region.y+region.h; y += 6 {
 			obstacles = append(obstacles, [2]float64{f.x, y}, [2]float64{f.x + f.width, y})
@@ -118,6 +119,9 @@ func search(l label, region rect, curve [][2]float64, taken []rect, near func(re
 			l.x, l.y = x, y
 			box := l.box()
 			cost := near(box)
+			if cost >= bestCost {
+				continue
+			}
 			wide := rect{box.x - 4, box.y - 2, box.w + 8, box.h + 4}
 			for _, p := range curve {
 				if wide.holds(p[0], p[1]) {
@@ -150,9 +154,8 @@ func nearOwn(b rect, own, other [][2]float64) float64 {
 }
 
 // between is the cost of a position between the two arrows, which is reserved for the verdict.
-func between(b rect, clock, value [][2]float64) float64 {
+func between(b rect, loop [][2]float64) float64 {
 	x, y := b.x+b.w/2, b.y+b.h/2
-	loop := slices.Concat(clock, value) // along one arrow, and back along the other
 	odd := false
 	for i, p := range loop {
 		q := loop[(i+1)%len(loop)]

@@ -68,7 +68,7 @@ func (r rect) holds(x, y float64) bool {
 func (r rect) distance(p [2]float64) float64 {
 	dx := max(r.x-p[0], 0, p[0]-r.x-r.w)
 	dy := max(r.y-p[1], 0, p[1]-r.y-r.h)
-	return math.Hypot(dx, dy)
+	return math.Sqrt(dx*dx + dy*dy) // Hypot takes several times as long
 }
 
 type line struct{ x1, y1, x2, y2 float64 }

@@ -19,6 +19,9 @@ var variable = lazy.Regexp(`\$\$\{|\$\{[A-Za-z_][A-Za-z0-9_]*\}`)
 // keeps its texts as they are written, and expands them only where it uses them, so that no value
 // gets into a file. A variable that is not set stays as it is: CheckVariables has reported it.
 func Expand(text string) string {
+	if !strings.Contains(text, "${") {
+		return text
+	}
 	return variable().ReplaceAllStringFunc(text, func(found string) string {
 		name, ok := variableName(found)
 		if !ok {
@@ -40,6 +43,9 @@ func variableName(found string) (name string, ok bool) {
 
 // Variables returns the names of the environment variables in a text, each once.
 func Variables(text string) (names []string) {
+	if !strings.Contains(text, "${") {
+		return nil
+	}
 	for _, found := range variable().FindAllString(text, -1) {
 		if name, ok := variableName(found); ok && !slices.Contains(names, name) {
 			names = append(names, name)
@@ -97,11 +103,8 @@ func (d *Document) checkVariables(n *yaml.Node) {
 // CheckText reports environment variables in a text that are not set. The text belongs to n.
 func (d *Document) CheckText(n *yaml.Node, text string) {
 	Expand(text) // for Mask: programs inherit a variable, and may print it before schism uses it
-	reported := make(map[string]bool)
-	for _, found := range variable().FindAllString(text, -1) {
-		name, ok := variableName(found)
-		if _, set := os.LookupEnv(name); ok && !set && !reported[name] {
-			reported[name] = true
+	for _, name := range Variables(text) {
+		if _, set := os.LookupEnv(name); !set {
 			d.Fail(n, "set it, or write $${"+name+"} for the text itself", "the environment variable %s is not set", name)
 		}
 	}
