@@ -17,6 +17,8 @@ func New() *sql.Driver { return sql.New(dialect{}, "test", "root") }
 
 type dialect struct{}
 
+var _ sql.Interpreter = dialect{}
+
 func (dialect) Connector(s sql.Server) (driver.Connector, error) {
 	c := mysql.NewConfig()
 	c.Net, c.Addr, c.DialFunc = "tcp", s.Address, s.Dial
@@ -29,7 +31,7 @@ func (dialect) Connector(s sql.Server) (driver.Connector, error) {
 // words are the differences to PostgreSQL. Names and values are bytes, because texts are equal in
 // MySQL if they only differ in case.
 var words = strings.NewReplacer(
-	"version()", "CONCAT(version(), ' ', @@version_comment)",
+	"version()", "version(), @@version_comment",
 	"VARCHAR", "VARBINARY",
 	"TEXT", "LONGBLOB",
 	"ON CONFLICT (name) DO UPDATE SET", "ON DUPLICATE KEY UPDATE",
@@ -60,18 +62,26 @@ func (dialect) Start(level string, writable bool) []string {
 }
 
 // Objection finds proxies that gave the transaction another session, and read-only servers. These
-// only refuse users without the privilege SUPER, and root has it.
-func (dialect) Objection(version, level string, writable bool) string {
-	variable := "@@transaction_isolation"
+// only refuse users without the privilege SUPER, and root has it. Servers that imitate MySQL may
+// not know variables inside an expression.
+func (dialect) Objection(version, _ string, _ bool) string {
 	if strings.Contains(version, "MariaDB") || strings.HasPrefix(version, "5.") {
-		variable = "@@tx_isolation"
+		return "SELECT @@tx_isolation, @@read_only"
 	}
-	query := "CASE WHEN " + variable + " <> '" + strings.ReplaceAll(level, " ", "-") + "' " +
-		"THEN CONCAT('the isolation level is ', " + variable + ", ': a proxy lost the level of the session') "
-	if writable {
-		query += "WHEN CONCAT(@@read_only) NOT IN ('0', 'OFF') THEN 'the server is read-only' " // 'OFF': MariaDB 12
+	return "SELECT @@transaction_isolation, @@read_only"
+}
+
+// Interpret implements sql.Interpreter.
+func (dialect) Interpret(row, level string, writable bool) string {
+	has, readOnly, _ := strings.Cut(row, " ")
+	switch {
+	case !strings.EqualFold(has, strings.ReplaceAll(level, " ", "-")):
+		return "the isolation level is " + has + ": a proxy lost the level of the session, " +
+			"or the server ignores client.options.isolation"
+	case writable && readOnly != "0" && readOnly != "OFF": // OFF: MariaDB 12
+		return "the server is read-only"
 	}
-	return "SELECT " + query + "ELSE '' END"
+	return ""
 }
 
 // rollsBack matches the servers that roll back if they answer 40001, "deadlock". TiDB, Vitess and

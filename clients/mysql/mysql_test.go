@@ -1,6 +1,9 @@
 package mysql
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestDialect_Translate(t *testing.T) {
 	const from = "INSERT INTO t (name, value) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET value = " +
@@ -9,6 +12,25 @@ func TestDialect_Translate(t *testing.T) {
 		"CONCAT(t.value, ',', VALUES(value))"
 	if got := (dialect{}).Translate(from); got != want {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestDialect_Interpret(t *testing.T) {
+	for _, c := range []struct {
+		row      string
+		writable bool
+		want     string
+	}{
+		{"REPEATABLE-READ 0", true, ""},
+		{"repeatable-read OFF", true, ""},
+		{"REPEATABLE-READ 1", false, ""},
+		{"REPEATABLE-READ ON", true, "the server is read-only"},
+		{"READ-COMMITTED 0", false, "the isolation level is READ-COMMITTED"},
+	} {
+		got, _, _ := strings.Cut(dialect{}.Interpret(c.row, "REPEATABLE READ", c.writable), ":")
+		if got != c.want {
+			t.Errorf("%s, writable: %v: got %q, want %q", c.row, c.writable, got, c.want)
+		}
 	}
 }
 

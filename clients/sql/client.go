@@ -78,26 +78,33 @@ func (c *client) exec(ctx context.Context, statement string, args ...any) error 
 	return err
 }
 
-// column returns the values in the first column of the answer.
-func (c *client) column(ctx context.Context, query string, args ...any) (all []string, err error) {
+// rows returns the rows of the answer, with spaces between their columns.
+func (c *client) rows(ctx context.Context, query string, args ...any) (all []string, err error) {
 	rows, err := c.conn.QueryContext(ctx, c.driver.dialect.Translate(query), args...)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
+	names, err := rows.Columns()
+	if err != nil {
+		return nil, err
+	}
+	values, targets := make([]string, len(names)), make([]any, len(names))
+	for i := range values {
+		targets[i] = &values[i]
+	}
 	for rows.Next() {
-		var value string
-		if err := rows.Scan(&value); err != nil {
+		if err := rows.Scan(targets...); err != nil {
 			return nil, err
 		}
-		all = append(all, value)
+		all = append(all, strings.Join(values, " "))
 	}
 	return all, rows.Err()
 }
 
-// text returns the first row of the answer, which has one column.
+// text returns the first row of the answer.
 func (c *client) text(ctx context.Context, query string) (string, error) {
-	all, err := c.column(ctx, query)
+	all, err := c.rows(ctx, query)
 	return strings.Join(all[:min(1, len(all))], ""), err
 }
 
@@ -172,11 +179,15 @@ func (c *client) begin(ctx context.Context, writable bool) error {
 // verify returns an error if the transaction must not be committed. It comes last, because a server
 // can become read-only meanwhile.
 func (c *client) verify(ctx context.Context, writable bool) error {
-	query := c.driver.dialect.Objection(c.version, levels[c.driver.Isolation], writable)
+	level := levels[c.driver.Isolation]
+	query := c.driver.dialect.Objection(c.version, level, writable)
 	if query == "" {
 		return nil
 	}
 	objection, err := c.text(ctx, query)
+	if i, ok := c.driver.dialect.(Interpreter); ok {
+		objection = i.Interpret(objection, level, writable)
+	}
 	if err == nil && objection != "" {
 		err = errors.New(objection)
 	}

@@ -29,6 +29,39 @@ var tables = []string{
 // tableNames are the names of tables.
 var tableNames = []string{"schism_values", "schism_counters", "schism_elements", "schism_rows"}
 
+// createTables accepts a refusal if the table exists. The user may have created it in another way,
+// and a cluster that has had faults may allow no change of its schema.
+func (c *client) createTables(ctx context.Context) error {
+	const notAllowed = "42" // the class of SQLSTATE for wrong syntax and missing privileges
+	for i, name := range tableNames {
+		err := c.exec(ctx, tables[i])
+		state, _, refused := c.driver.dialect.Refusal(err)
+		switch {
+		case err == nil, refused && c.has(ctx, name):
+		case strings.HasPrefix(state, notAllowed):
+			return fmt.Errorf("%w; let cluster.setup create a table like this: %s", err,
+				c.driver.dialect.Translate(tables[i]))
+		default:
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *client) has(ctx context.Context, table string) bool {
+	_, err := c.rows(ctx, "SELECT name FROM "+table+" WHERE name = ''")
+	return err == nil
+}
+
+func (c *client) dropTables(ctx context.Context) error {
+	for _, name := range tableNames {
+		if err := c.exec(ctx, "DROP TABLE IF EXISTS "+name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 const (
 	selectValue    = "SELECT value FROM schism_values WHERE name = $1"
 	selectCounter  = "SELECT value FROM schism_counters WHERE name = $1"
@@ -123,7 +156,7 @@ func (c *client) read(ctx context.Context, op workload.Op) (history.Value, error
 // value returns what a query shows: a list of all its rows, or its only row. A list or register
 // without rows was never written.
 func (c *client) value(ctx context.Context, list bool, query, key string) (history.Value, error) {
-	rows, err := c.column(ctx, query, key)
+	rows, err := c.rows(ctx, query, key)
 	if err != nil || len(rows) == 0 {
 		return history.Nil, err
 	}

@@ -50,6 +50,12 @@ type Dialect interface {
 	RolledBack(version, state string) bool
 }
 
+// Interpreter is an optional interface of a Dialect whose query for Objection shows plain values.
+type Interpreter interface {
+	// Interpret turns those values, with spaces between them, into the objection.
+	Interpret(row, level string, writable bool) string
+}
+
 // Server is where and how to connect.
 type Server struct {
 	Address, Database, Username, Password string
@@ -129,7 +135,7 @@ func (session) Close() {}
 
 // Setup creates the tables.
 func (s session) Setup(ctx context.Context, nodes []cluster.Node) error {
-	return s.define(ctx, nodes, tables)
+	return s.define(ctx, nodes, (*client).createTables)
 }
 
 // lasting are the classes of SQLSTATE that no wait helps against: a wrong password, an unknown
@@ -142,24 +148,22 @@ func (d *Driver) Writes() string { return "the tables " + strings.Join(tableName
 
 // Remove implements clients.Remover.
 func (d *Driver) Remove(ctx context.Context, nodes []cluster.Node) error {
-	var statements []string
-	for _, name := range tableNames {
-		statements = append(statements, "DROP TABLE IF EXISTS "+name)
-	}
-	return d.define(ctx, nodes, statements)
+	return d.define(ctx, nodes, (*client).dropTables)
 }
 
-// define executes statements at the first node that accepts them. The others get the result by
-// replication.
-func (d *Driver) define(ctx context.Context, nodes []cluster.Node, statements []string) error {
+// change changes the tables.
+type change func(*client, context.Context) error
+
+// define makes a change at the first node that accepts it. The others get it by replication.
+func (d *Driver) define(ctx context.Context, nodes []cluster.Node, do change) error {
 	return clients.SetUp(ctx, nodes, func(ctx context.Context, n cluster.Node) (again bool, err error) {
-		err = d.defineAt(ctx, n, statements)
+		err = d.defineAt(ctx, n, do)
 		state, _, _ := d.dialect.Refusal(err)
 		return !slices.Contains(lasting, state[:min(2, len(state))]), err
 	})
 }
 
-func (d *Driver) defineAt(ctx context.Context, n cluster.Node, statements []string) error {
+func (d *Driver) defineAt(ctx context.Context, n cluster.Node, do change) error {
 	c := &client{driver: d, address: n.Address(cluster.ClientPort)}
 	defer c.Close()
 	if err := c.connect(ctx); err != nil {
@@ -172,10 +176,5 @@ func (d *Driver) defineAt(ctx context.Context, n cluster.Node, statements []stri
 	if err := cmp.Or(c.verify(ctx, true), c.exec(ctx, "ROLLBACK")); err != nil {
 		return err
 	}
-	for _, statement := range statements {
-		if err := c.exec(ctx, statement); err != nil {
-			return err
-		}
-	}
-	return nil
+	return do(c, ctx)
 }

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"database/sql/driver"
 	"errors"
@@ -20,6 +21,8 @@ type server struct {
 	states
 	got       *[]string
 	broken    string // this statement fails
+	refusal   error  // with this error, unless it is nil
+	missing   string // queries of this table fail
 	objection string // the answer to the query at the end of a transaction
 }
 
@@ -42,6 +45,8 @@ func (s server) QueryContext(_ context.Context, query string, _ []driver.NamedVa
 	*s.got = append(*s.got, query)
 	if strings.HasPrefix(query, "OBJECTION") {
 		return &row{s.objection}, nil
+	} else if s.missing != "" && strings.Contains(query, s.missing) {
+		return nil, answered("42S02")
 	}
 	return &row{"15"}, nil
 }
@@ -49,7 +54,7 @@ func (s server) ExecContext(_ context.Context, statement string, _ []driver.Name
 	first, _, _ := strings.Cut(statement, " ")
 	*s.got = append(*s.got, first)
 	if first == s.broken {
-		return nil, errors.New("broken pipe")
+		return nil, cmp.Or(s.refusal, errors.New("broken pipe"))
 	}
 	return driver.ResultNoRows, nil
 }
@@ -144,7 +149,7 @@ func (nowhere) Address(string, string) string { return "" }
 func TestSession_SetupAtReplica(t *testing.T) {
 	var got []string
 	s := session{New(server{got: &got, objection: "the server is read-only"}, "", "")}
-	err := s.defineAt(t.Context(), cluster.Node{Cluster: nowhere{}}, tables)
+	err := s.defineAt(t.Context(), cluster.Node{Cluster: nowhere{}}, (*client).createTables)
 	if err == nil || err.Error() != "the server is read-only" || slices.Contains(got, "CREATE") {
 		t.Errorf("error %v after the statements %q", err, got)
 	}
@@ -170,5 +175,25 @@ func TestSession_SetupAtStandby(t *testing.T) {
 	starts := slices.DeleteFunc(slices.Clone(got), func(s string) bool { return !strings.HasPrefix(s, "START") })
 	if err != nil || len(starts) != 2 || !slices.Contains(got, "CREATE") {
 		t.Errorf("error %v after the statements %q", err, got)
+	}
+}
+
+// A server may refuse to create the tables, as long as it has them.
+func TestSession_SetupRefused(t *testing.T) {
+	for _, c := range []struct {
+		refusal       error
+		missing, want string
+	}{
+		{answered("42000"), "", "<nil>"},
+		{answered("40001"), "", "<nil>"},
+		{answered("42000"), "schism_rows", "42000; let cluster.setup create a table like this: " + tables[3]},
+		{answered("40001"), "schism_rows", "40001"},
+		{io.ErrUnexpectedEOF, "", "unexpected EOF"},
+	} {
+		s := session{New(server{got: new([]string), broken: "CREATE", refusal: c.refusal, missing: c.missing}, "", "")}
+		err := s.defineAt(t.Context(), cluster.Node{Cluster: nowhere{}}, (*client).createTables)
+		if fmt.Sprint(err) != c.want {
+			t.Errorf("after %v, and without the table %q: got the error %v, want %s", c.refusal, c.missing, err, c.want)
+		}
 	}
 }
