@@ -44,7 +44,7 @@ func (s *Scenario) asDocument() (doc *yaml.Node, same func() bool, err error) {
 			return false
 		}
 		shorter, err := Parse(elsewhere, text)
-		if err != nil {
+		if err != nil || shorter.byChecks { // a reader should not have to work that out
 			return false
 		}
 		got, err := shorter.Encode()

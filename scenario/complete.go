@@ -102,10 +102,37 @@ func (s *Scenario) completeClient(d *strictyaml.Document) {
 
 // completeWorkload chooses the name, the number of clients, the mix and the checks, unless the file
 // has them.
+// chooseWorkload replaces the default workload, if the client program or the checks lack it.
+func (s *Scenario) chooseWorkload(d *strictyaml.Document) {
+	w, names := &s.Workload, s.Client.workloads()
+	if len(names) == 0 {
+		names = workload.Names()
+	} else if !slices.Contains(names, w.Name) {
+		w.Name = names[0]
+	}
+	if !d.Has(&s.Checks) || s.checksSupport(w.kind()) {
+		return
+	}
+	for _, name := range names {
+		kind, _ := workload.Find(name)
+		if driver := s.Client.Options; s.checksSupport(kind) && (driver == nil || driver.Operations().Mix(kind) != nil) {
+			w.Name, s.byChecks = name, true
+			return
+		}
+	}
+}
+
+func (s *Scenario) checksSupport(kind workload.Kind) bool {
+	return !slices.ContainsFunc(s.Checks, func(name string) bool {
+		c, _ := judge.FindCheck(name)
+		return c.Models != nil && !slices.Contains(c.Models, kind.Model)
+	})
+}
+
 func (s *Scenario) completeWorkload(d *strictyaml.Document) {
 	w := &s.Workload
-	if only := s.Client.workloads(); len(only) > 0 && !d.Has(&w.Name) && !slices.Contains(only, w.Name) {
-		w.Name = only[0]
+	if !d.Has(&w.Name) {
+		s.chooseWorkload(d)
 	}
 	if !d.Has(&w.Clients) {
 		w.Clients = clientsPerNode * max(1, len(s.serving()))

@@ -33,6 +33,7 @@ type Scenario struct {
 	Choice       checker.Choice `yaml:"choice,omitempty"`
 	combinations []*Scenario    // nil: nothing varies
 	services     []string       // of a compose file, which are no nodes, and which faults name
+	byChecks     bool           // the file names no workload, and its checks have chosen one
 	// Alone makes a suite run nothing else at the same time, because the limits of the scenario only
 	// hold on an idle machine.
 	Alone    bool             `yaml:"alone,omitempty"`
