@@ -73,6 +73,63 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 	}
 }
 
+// A system whose writes go on without any one node owes them in later runs. Their other times do
+// not follow from that.
+func TestHunt_NoLeader(t *testing.T) {
+	h := &hunt{o: options(t, 1)}
+	var err error
+	h.Space, err = draw.Survey(draw.Base{Runtime: process.Runtime{}, Without: allBut("kill", "partition"), Text: []byte(`
+name: store
+cluster: {runtime: process, system: plain-memory, nodes: 3, options: {defects: [no-leader]}}
+workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
+`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
+	state := &State{For: 5 * time.Minute, Seed: 1}
+	synctest.Test(t, func(t *testing.T) {
+		until(t, h, state, func(s State) bool { return s.Learned.Leader.Spared > 0 })
+	})
+	if state.Learned.Leader.Leads || len(state.Findings) > 0 {
+		t.Fatalf("the hunt has learned %+v from %s", state.Learned.Leader, state.Counts())
+	}
+	longest := time.Duration(0)
+	for n := range 10 {
+		s, err := h.choose(t.Context(), 100+n)
+		if err != nil || s.Recipe.Name == draw.Failovers || s.LivenessLimits().Outage != 20*time.Second {
+			t.Fatalf("a later run is %+v, with the error %v", s, err)
+		}
+		longest = max(longest, s.Shortest())
+	}
+	if longest < 5*time.Second {
+		t.Errorf("the longest schedule takes only %v", longest)
+	}
+}
+
+// A wrong guess may hide a leader, even one that no node can replace.
+func TestLeadership_EachNode(t *testing.T) {
+	const second = time.Second
+	for name, c := range map[string]struct {
+		struck int
+		write  time.Duration // during the second fault; 0: none
+		want   time.Duration
+	}{
+		"n2 leads":            {2, 13 * second, 3 * second},
+		"no node replaces it": {2, 0, 0},
+		"n2 was not struck":   {1, 11 * second, 0},
+	} {
+		h := struckRun("partition", second, writeAt(time.Millisecond), writeAt(c.write))
+		later := h.Faults[0]
+		later.Start, later.Active, later.End = 10*second, 10*second, 20*second
+		h.Faults = append(h.Faults, later)[:c.struck]
+		l := leadership{Known: true, Spared: time.Hour}
+		if said := l.learnFromEachNode(h, []string{"n1", "n2"}); l.Spared != c.want {
+			t.Errorf("%s: the gap is %v, want %v: %s", name, l.Spared, c.want, said)
+		}
+	}
+}
+
 // A system that elects a leader only while its clients rest has a bug. One that never does has not.
 func TestHunt_LoadPreventsFailover(t *testing.T) {
 	for defects, want := range map[string]string{"load-delays": checker.Unavailable, "no-failover": ""} {

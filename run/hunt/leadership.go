@@ -48,7 +48,7 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 		if struckFollower(h, f) {
 			continue
 		}
-		if gap, over := writeGap(h, f); over {
+		if gap, over := writeGap(h, f, leaderIn(f)...); over {
 			gaps = append(gaps, gap)
 		} else if len(gaps) == 0 && f.End-f.Start >= draw.LongestFailover && len(h.UnexpectedExits()) == 0 {
 			return l.miss(f)
@@ -81,15 +81,35 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that", gap, how)
 }
 
+// learnFromEachNode learns from a run that has taken each node away in turn.
+func (l *leadership) learnFromEachNode(h *history.History, members []string) string {
+	longest, faults := leastFailover, h.Struck()
+	l.Spared = 0
+	for i, node := range members {
+		if i >= len(faults) {
+			return "the hunt could not take each node away in turn, so later runs allow any outage that ends"
+		}
+		gap, over := writeGap(h, faults[i], node)
+		if !over {
+			return fmt.Sprintf("no write succeeds without %s, so later runs allow any outage that ends", node)
+		}
+		longest = max(longest, gap)
+	}
+	l.Spared = longest.Round(10 * time.Millisecond)
+	return fmt.Sprintf("writes stop for at most %v without any one node; later runs report long outages", l.Spared)
+}
+
+func leaderIn(f history.FaultLife) []string { return f.Resolved().Targets[string(nemesis.Leader)] }
+
 // learnAtRest learns from a kill of the leader after which the clients rested.
 func (l *leadership) learnAtRest(h *history.History) string {
 	for _, f := range h.Struck() {
-		gap, over := writeGap(h, f)
+		gap, over := writeGap(h, f, leaderIn(f)...)
 		if f.F != "kill" || !over || struckFollower(h, f) {
 			continue
 		}
 		for _, s := range h.Sightings() { // no write can show the next leader during the rest
-			if s.At > f.Active && s.Leads() && !slices.Contains(f.Resolved().Targets[string(nemesis.Leader)], s.Node) {
+			if s.At > f.Active && s.Leads() && !slices.Contains(leaderIn(f), s.Node) {
 				gap = min(gap, s.At-f.Start)
 			}
 		}
@@ -145,7 +165,7 @@ func forwards(h *history.History) bool {
 // writes. A gap in the writes is then no failover.
 func struckFollower(h *history.History, f history.FaultLife) bool {
 	const enough = 3
-	refused, leader := 0, f.Resolved().Targets[string(nemesis.Leader)]
+	refused, leader := 0, leaderIn(f)
 	for op := range h.Writes() {
 		if op.CallTime >= f.Start || !slices.Contains(leader, op.Node) {
 			continue
@@ -158,12 +178,12 @@ func struckFollower(h *history.History, f history.FaultLife) bool {
 	return refused >= enough
 }
 
-// writeGap returns the longest time without a write during a fault of the leader. over is false if
+// writeGap returns the longest time without a write during a fault of some nodes. over is false if
 // the other nodes have not written.
-func writeGap(h *history.History, f history.FaultLife) (gap time.Duration, over bool) {
-	times, leader := []time.Duration{f.Start}, f.Resolved().Targets[string(nemesis.Leader)]
+func writeGap(h *history.History, f history.FaultLife, struck ...string) (gap time.Duration, over bool) {
+	times := []time.Duration{f.Start}
 	for op := range h.Writes() {
-		if history.Served(op.Outcome, op.Error) && !slices.Contains(leader, op.Node) &&
+		if history.Served(op.Outcome, op.Error) && !slices.Contains(struck, op.Node) &&
 			f.Start < op.ReturnTime && op.ReturnTime <= f.End {
 			times, over = append(times, op.ReturnTime), over || op.CallTime >= f.Active
 		}

@@ -74,6 +74,9 @@ func (l *experience) measure(one draw.Run, past *history.History) string {
 	l.Pace.learnLatency(past)
 	switch retry := one.Workload.Retry; one.Recipe.Name {
 	case draw.Failovers:
+		if slices.Contains(one.Opens, draw.Failovers+"/"+draw.EachNode) {
+			return l.Leader.learnFromEachNode(past, one.Layout().Founders(one.Nodes()).Nodes)
+		}
 		return l.Leader.learn(past, retry != "" && retry != workload.RetryNone) + l.compare()
 	case draw.FullSpeed:
 		if len(past.UnexpectedExits()) > 0 { // it has served less than it can

@@ -13,7 +13,8 @@ import (
 // comeBack looks for a scenario in which the anomaly of a finding comes back often. It tries the
 // last episode, whose runs are short, and the whole scenario. It also tries both in several rounds:
 // a race needs many attempts, and a round costs less than a new cluster. Rounds of the last episode
-// come before the whole scenario if that episode has shown the anomaly, or if they are shorter.
+// come before the whole scenario if that episode has shown the anomaly, or if they are shorter. The
+// runs of a slow finding mostly wait after their faults, so their length does not count.
 func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candidate) error {
 	whole := shrink.Change{Scenario: now.Scenario, What: "whether it comes back"}
 	candidates := append(slices.Collect(now.OnlySuspect()), whole)
@@ -37,7 +38,7 @@ func (e *examiner) comeBack(ctx context.Context, f *Finding, now *shrink.Candida
 			best, most = s, t
 		}
 		for rounds := range s.InRounds(t.shortest) {
-			if t.found > 0 || rounds.Scenario.Shortest() < now.Scenario.Shortest() {
+			if t.found > 0 || !f.slow() && rounds.Scenario.Shortest() < now.Scenario.Shortest() {
 				candidates = slices.Insert(candidates, i+1, rounds)
 			} else {
 				candidates = append(candidates, rounds)

@@ -35,6 +35,7 @@ const (
 	threeReplicas = "three-replicas" // no defect: a write also needs two of n1, n2 and n3
 	evicts        = "evicts"         // no defect: it waits for a silent node, which must then rejoin
 	noFailover    = "no-failover"    // no defect: only the first node can lead
+	noLeader      = "no-leader"      // no defect: another node leads at once, as if there were no leader
 	slowCopies    = "slow-copies"    // no defect: the same until it has led for ten seconds in a row
 
 	declines       = "declines"        // no defect: it refuses all changes of its members
@@ -59,7 +60,7 @@ var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, depose
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts,
-	idleReads, takesBack, listsEarly, deposedRefuses, staysOut, joinsSlowly}
+	idleReads, takesBack, listsEarly, deposedRefuses, staysOut, joinsSlowly, noLeader}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -181,7 +182,7 @@ func (c *Cluster) step() {
 	switch next := c.candidate(); {
 	case next == "":
 		c.vacant = time.Now()
-	case c.leader == "" && time.Since(c.vacant) >= election:
+	case c.leader == "" && (time.Since(c.vacant) >= election || c.has(noLeader)):
 		c.leader = next
 		c.term++
 		if c.has(leadsAlone) {

@@ -16,6 +16,9 @@ const LongestFailover = 20 * time.Second
 // first. Many systems serve writes before their replicas are known, or have their first copy.
 const Settling = 15 * time.Second
 
+// EachNode is the part of the opening Failovers that takes each node away in turn.
+const EachNode = "each node"
+
 // mostTries limits the runs that try in vain to time a failover.
 const mostTries = 4
 
@@ -51,10 +54,17 @@ func (e *episode) failovers() (all steps) {
 	if again {
 		i, all = slices.Index(kinds, known.Missed), wait(Settling)
 	}
+	leaderless := known.Known && !known.Leads && e.lessons.Running[Failovers] == 0 && e.base.Timeouts.Failover == 0
+	inTurn := i < 0 && leaderless && e.opens(EachNode)
+	if inTurn {
+		i = len(kinds) - 1
+	}
 	if i < 0 || len(kinds) == 0 {
 		return e.lacks("the hunt has timed the failovers that it can")
 	}
-	e.guess()
+	if !inTurn {
+		e.guess()
+	}
 	e.beat = cmp.Or(e.base.ElectionTimeout(), time.Second/2)
 	e.registers()
 	e.propose("workload.keys", 1) // with shards or locks, other keys may not notice the failure
@@ -66,6 +76,8 @@ func (e *episode) failovers() (all steps) {
 	}
 	if rests {
 		return e.failoverAtRest()
+	} else if inTurn {
+		return e.withoutEachNode(kinds[i])
 	}
 	rounds, within := 3, max(LongestFailover, 4*e.beat)
 	if again {
@@ -88,10 +100,20 @@ func (e *episode) failoverAtRest() steps {
 	return join(during(e.strike("kill: leader"), e.atRate(0, wait(resting)), wait(writing)), e.recovery(0))
 }
 
+// withoutEachNode takes each node away in turn. If the writes go on without the node that seemed to
+// lead, the system may have no leader, or that guess was wrong.
+func (e *episode) withoutEachNode(kind string) (all steps) {
+	for _, node := range e.members() {
+		away := e.fault(isolating(kind), nemesis.Selector(node))
+		all = join(all, during(away, until(nemesis.UntilWritten, 3*LongestFailover), wait(e.beat)), e.recovery(unnoticed))
+	}
+	return all
+}
+
 // expectFailover lets the run demand writes of any healthy majority, if the system replaces its
-// leader. The nodes of that majority may have to start first.
+// leader or needs none. The nodes of that majority may have to start first.
 func (d *draft) expectFailover() {
-	failover := cmp.Or(d.lessons.Leader.Failover, 2*d.base.ElectionTimeout())
+	failover := cmp.Or(d.lessons.Leader.Failover, 2*d.base.ElectionTimeout(), d.lessons.Leader.Spared)
 	if failover > 0 && d.base.Timeouts.Failover == 0 && len(d.base.Nodes()) >= FewestNodes {
 		// An outage may last ten failovers: five quick starts, or two slow ones and half a minute.
 		start := min(d.lessons.Startup/2, (2*d.lessons.Startup+usualSlowest)/10)

@@ -55,6 +55,9 @@ type Leadership struct {
 	Late   time.Duration `json:"late,omitempty"`
 	// AtRest is a time within which a node takes over while the clients rest; 0: none is known.
 	AtRest time.Duration `json:"at_rest,omitempty"`
+	// Spared is the longest gap in the writes while each node in turn was away. It is 0 if the system
+	// needs one of them. Only systems that seem to have no leader are tested so.
+	Spared time.Duration `json:"spared,omitempty"`
 	// Forwards is true if the clients of all nodes get their writes to the leader.
 	Forwards bool `json:"forwards,omitempty"`
 }
@@ -64,7 +67,7 @@ func (l Leadership) Untimed() bool { return !l.Known && l.Tries >= mostTries }
 
 // SlowToPause reports whether a run would take long if it ended by pausing nodes. Each pause may
 // cost a failover.
-func (l Leadership) SlowToPause() bool { return max(l.Failover, l.AfterCut) > enoughTime/2 }
+func (l Leadership) SlowToPause() bool { return max(l.Failover, l.AfterCut, l.Spared) > enoughTime/2 }
 
 // Settle returns how long a new cluster must run before it can fail over.
 func (l Leadership) Settle() time.Duration {

@@ -44,7 +44,10 @@ func (d *draft) writer() *writer {
 	if len(d.base.Nodes()) == 1 { // no other node has to notice a fault
 		w.beat = 300 * time.Millisecond
 	}
-	failover := cmp.Or(d.lessons.Leader.Failover, d.base.Timeouts.Failover)
+	failover := d.lessons.Leader.Failover
+	if failover == 0 && d.lessons.Leader.Spared == 0 { // such a gap says nothing about the system's time-outs
+		failover = d.base.Timeouts.Failover
+	}
 	if failover == 0 && d.Leads && d.lessons.Leader.Untimed() {
 		failover = AssumedFailover
 	}
