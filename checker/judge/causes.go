@@ -46,9 +46,10 @@ func Causes(h *history.History, a checker.Anomaly) []*history.FaultLife {
 	}
 	rank := func(f *history.FaultLife) int {
 		r, lost, written := f.Resolved(), a.Name == checker.LostWrite, max(from, write.ReturnTime)
+		mayHold := f.Start <= written+copyTime && (f.Active >= from || len(r.Effects[history.Down]) == 0)
 		switch cuts := len(r.Groups)+len(r.Cut) > 0; {
 		case lost && cuts && f.ActiveBetween(from, written),
-			lost && forgets(r) && (f.Start <= written+copyTime || 2*len(r.Nodes) > len(h.Header.Nodes)):
+			lost && forgets(r) && (mayHold || 2*len(r.Nodes) > len(h.Header.Nodes)):
 			return 0
 		case lost && forgets(r): // the other nodes should have had the write
 			return 1

@@ -71,10 +71,11 @@ func TestCauses_LostWrite(t *testing.T) {
 		first, second history.FaultLife
 		want          int
 	}{
-		"all nodes after one":         {outage(1, 2*s, "n1"), outage(2, 5*s, "n1", "n2", "n3"), 2},
-		"one node right at the write": {outage(1, s+s/100, "n1"), outage(2, 5*s, "n1", "n2", "n3"), 1},
-		"one node twice":              {outage(1, 2*s, "n1"), outage(2, 5*s, "n2"), 1},
-		"a majority twice":            {outage(1, 2*s, "n1", "n3"), outage(2, 5*s, "n1", "n2", "n3"), 1},
+		"all nodes after one":            {outage(1, 2*s, "n1"), outage(2, 5*s, "n1", "n2", "n3"), 2},
+		"one node right at the write":    {outage(1, s+s/100, "n1"), outage(2, 5*s, "n1", "n2", "n3"), 1},
+		"one node that was down already": {outage(1, -s/100, "n3"), outage(2, 5*s, "n1", "n2", "n3"), 2},
+		"one node twice":                 {outage(1, 2*s, "n1"), outage(2, 5*s, "n2"), 1},
+		"a majority twice":               {outage(1, 2*s, "n1", "n3"), outage(2, 5*s, "n1", "n2", "n3"), 1},
 	} {
 		h := &history.History{Faults: []history.FaultLife{c.first, c.second}, Operations: []history.Operation{
 			{Call: 0, F: history.Write, Node: "n1", ReturnTime: s}, {Call: 2, F: history.Read, Node: "n2", CallTime: 9 * s},
