@@ -28,15 +28,14 @@ func (h *hunt) playUnlessStuckAgain(ctx context.Context, n int, one draw.Run, cl
 ) {
 	search, unwatch := context.WithCancel(ctx)
 	run, end := context.WithCancel(context.WithoutCancel(ctx))
-	on, watched := &setup{reuse: cluster}, make(chan *Finding)
-	go func() {
-		f := h.awaitStuckAgain(search, n, one, on)
+	on := &setup{reuse: cluster}
+	var watchers sync.WaitGroup
+	watchers.Go(func() {
+		again = h.awaitStuckAgain(search, n, one, on)
 		h.overtime(search, run, n, one.Scenario, on)
 		end()
-		watched <- f
-	}()
-	var guard sync.WaitGroup
-	guard.Go(func() {
+	})
+	watchers.Go(func() {
 		if h.awaitSpinning(run, n, on) {
 			end()
 		}
@@ -44,8 +43,7 @@ func (h *hunt) playUnlessStuckAgain(ctx context.Context, n int, one draw.Run, cl
 	r, err = h.once(run, one.Scenario, h.runDir(n), on)
 	unwatch()
 	end()
-	guard.Wait()
-	again = <-watched
+	watchers.Wait()
 	other := func(a checker.Anomaly) bool { return a.Name != checker.Unavailable }
 	if r != nil && slices.ContainsFunc(r.Anomalies, other) {
 		again = nil
