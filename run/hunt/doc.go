@@ -28,8 +28,8 @@
 //     a fault. If that helps, each later run begins so. If not, none waits for an election.
 //     If a failover takes over 6 s or never comes, another run lets the clients rest. If that is
 //     three times as quick, later runs demand it under load too (leadership.go).
-//     If writes never stop, a third run takes each node away in turn. Its longest gap then limits
-//     outages as a failover does, but recipes take no times from it.
+//     If writes never stop, or no node seems to lead, another run takes each node away in turn. Its
+//     longest gap then limits outages as a failover does, but recipes take no times from it.
 //     Once a kill is timed, cuts and pauses wait for the run that times a cut.
 //     If a failover takes over 3.5 s, the check recovery pauses no node in the runs that time it,
 //     at full speed, or while an anomaly shrinks that came before that check. If these pauses take

@@ -197,7 +197,7 @@ func writeGap(h *history.History, f history.FaultLife, struck ...string) (gap ti
 
 // doubt says that the hunt has tested no elections, although the writes may depend on a leader.
 func (l *leadership) doubt() string {
-	if draw.Leadership(*l).Untimed() {
+	if draw.Leadership(*l).Untimed() && l.Spared == 0 {
 		return fmt.Sprintf("The hunt could not time a failover. It has assumed %v if the system names its leader, "+
 			"and has demanded no limit. Set timeouts.failover.", draw.AssumedFailover)
 	}

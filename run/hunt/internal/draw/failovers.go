@@ -54,8 +54,9 @@ func (e *episode) failovers() (all steps) {
 	if again {
 		i, all = slices.Index(kinds, known.Missed), wait(Settling)
 	}
-	leaderless := known.Known && !known.Leads && e.lessons.Running[Failovers] == 0 && e.base.Timeouts.Failover == 0
-	inTurn := i < 0 && leaderless && e.opens(EachNode)
+	leaderless := known.Known && !known.Leads || known.Untimed() && !e.Leads
+	inTurn := i < 0 && leaderless && e.lessons.Running[Failovers] == 0 && e.base.Timeouts.Failover == 0 &&
+		e.opens(EachNode)
 	if inTurn {
 		i = len(kinds) - 1
 	}
@@ -101,7 +102,7 @@ func (e *episode) failoverAtRest() steps {
 }
 
 // withoutEachNode takes each node away in turn. If the writes go on without the node that seemed to
-// lead, the system may have no leader, or that guess was wrong.
+// lead, or if no node seems to, the system may have no leader. Or the guess was wrong.
 func (e *episode) withoutEachNode(kind string) (all steps) {
 	for _, node := range e.members() {
 		away := e.fault(isolating(kind), nemesis.Selector(node))
