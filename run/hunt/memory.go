@@ -54,6 +54,7 @@ func (s *State) Remember(path string) error {
 	// A busy night or an old client must not weaken all later hunts.
 	l.Client, l.Ease, l.Calm, l.Slower, l.Used, l.InVain, l.Leader.Tries, l.Pace.FirstWrite = nil, 0, 0, 0, nil, nil, 0, 0
 	l.Leader.Missed, l.Leader.Waited, l.Leader.Late, l.Leader.AtRest, l.Pace.Recovery = "", 0, 0, 0, 0
+	l.Leader.Spared = 0 // a hunt that has this limit would never measure it again
 	s.Learned = l
 	return nil
 }

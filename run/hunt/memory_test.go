@@ -18,8 +18,11 @@ func TestMemory(t *testing.T) {
 		nights[i] = &State{For: 45 * time.Second, Seed: 1, File: "store.yaml", Text: store}
 		if err := nights[i].Remember(file); err != nil {
 			t.Fatal(err)
+		} else if nights[i].Learned.Leader.Spared > 0 {
+			t.Error("the second night would not take each node away again")
 		}
 		hunted(t, nights[i], buggy(), "")
+		nights[i].Learned.Leader.Spared = time.Second
 		if err := nights[i].SaveMemory(file); err != nil {
 			t.Fatal(err)
 		}
