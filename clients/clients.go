@@ -136,6 +136,9 @@ type Run struct {
 	Consumers bool
 	// Tried is true if a Checkup follows Setup, which then need not try the clients itself.
 	Tried bool
+	// Proven is true if the clients have got the right answers in an earlier run. Setup then only
+	// waits until the nodes serve them.
+	Proven bool
 	// Stderr takes a copy of the messages of client programs. It may be nil.
 	Stderr io.Writer
 }

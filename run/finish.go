@@ -54,8 +54,8 @@ func (r *run) finish(asked context.Context, process history.Process) error {
 		Report:   r.journal.incident, QuorumLost: r.quorumLost, Recover: r.bounds.recover, Limit: r.bounds.final,
 		Kind: r.kind(), Generator: r.clients.generator, Keys: r.clients.tally.used(), Reused: r.o.Round > 0,
 		Dial: r.clients.dialDirectly, Timeout: r.s.Workload.Timeout, ValueSize: r.clients.size, Lists: r.lists(),
-		Eventual: slices.Contains(r.s.Checks, judge.Eventual), Clients: r.s.Workload.Clients / len(r.s.Nodes()),
-		Complete: r.complete(ctx), Lag: r.o.Hunt.Lag,
+		Eventual: slices.Contains(r.s.Checks, judge.Eventual), Complete: r.complete(ctx), Lag: r.o.Hunt.Lag,
+		Clients: max(r.s.Workload.Clients, r.o.Hunt.Clients) / len(r.s.Nodes()),
 	}
 	if err = last.Read(ctx, process); err == nil {
 		last.ReadLists(ctx)

@@ -154,6 +154,7 @@ func (r *run) open(ctx context.Context) (err error) {
 func (r *run) record(ctx context.Context) (err error) {
 	r.clients.session, err = clients.Start(r.s.Client.Options, clients.Run{
 		Dir: r.dir.Clients(), Report: r.clients.clientIncident, Consumers: r.kind().Drains,
+		Proven: r.o.Hunt.Answered,
 	})
 	if err != nil {
 		return err

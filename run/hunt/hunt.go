@@ -136,7 +136,10 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	o.Hunt.Sparing = true
-	h.locked(func() { o.Hunt.Startup = h.state.Learned.Startup })
+	h.locked(func() {
+		l := &h.state.Learned
+		o.Hunt.Startup, o.Hunt.Clients = l.Startup, l.Clients>>l.Ease
+	})
 	shape := shapeOf(s)
 	o.Hunt.Formed = func() bool {
 		_, formed := h.formed.Load(shape)

@@ -29,6 +29,8 @@ type experience struct {
 	Startup time.Duration `json:"startup,omitempty"`
 	// Pace is how fast the system is.
 	Pace pace `json:"pace,omitzero"`
+	// Clients is the largest number of clients in a valid run.
+	Clients int `json:"clients,omitempty"`
 	// Ease is how often the load was halved, because the system or the machine did not take it.
 	// Calm counts the runs since it last changed, or operations last starved.
 	Ease int `json:"ease,omitempty"`
@@ -99,6 +101,9 @@ func (h *hunt) learn(s *scenario.Scenario, r *checker.Result, ease int) {
 	l := &h.state.Learned
 	for _, name := range union([]string{s.Workload.Name}, faults(s)) {
 		countOne(&l.Used, name)
+	}
+	if r.Verdict == checker.Valid {
+		l.Clients = max(l.Clients, s.Workload.Clients)
 	}
 	l.Stuck.add(s.Choice, proofOf(r, checker.NoRecovery) != nil)
 	if len(h.state.news(r)) > 0 && draw.LastRecipe(s.Nemesis) == draw.FullSpeed {

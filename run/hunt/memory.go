@@ -62,7 +62,7 @@ func (s *State) Remember(path string) error {
 // SaveMemory writes what the hunt has learned.
 func (s *State) SaveMemory(path string) error {
 	m := memoryFile{format, filepath.Base(s.File), s.Binaries, s.Learned}
-	m.Learned.Earlier, m.Learned.Stuck = nil, nil
+	m.Learned.Earlier, m.Learned.Stuck, m.Learned.Clients = nil, nil, 0
 	text, err := json.Marshal(m)
 	if err == nil {
 		err = replace(path, append(text, '\n'))

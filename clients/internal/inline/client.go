@@ -27,6 +27,7 @@ type session struct {
 	lag        time.Duration // how long the trials wait at most for an operation to show
 
 	untried bool // the caller of Setup tries the requests itself
+	proven  bool // an earlier run has tried them
 
 	written sync.Map     // the values that are words
 	now     atomic.Int64 // the last .Now

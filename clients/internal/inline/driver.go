@@ -98,7 +98,7 @@ func (d *Driver) Dial(n cluster.Node) workload.Client { return d.compile(nil).Di
 // Start compiles the requests for the clients of a run.
 func (d *Driver) Start(r clients.Run) (clients.Session, error) {
 	s := d.compile(nil)
-	s.untried = r.Tried
+	s.untried, s.proven = r.Tried, r.Proven
 	return s, nil
 }
 

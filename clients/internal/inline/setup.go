@@ -34,7 +34,7 @@ func (s *session) Setup(ctx context.Context, nodes []cluster.Node) error {
 func (s *session) checkup(timeout, within time.Duration) *trial.Checkup {
 	kind, _ := workload.Find(s.Model) // a user's model has a workload of its name, whose generator the trials need
 	kind.Model, kind.Mix = s.Model, s.Mix
-	return &trial.Checkup{Dial: s.Dial, Kind: kind, Timeout: timeout, Within: within, Lag: s.lag}
+	return &trial.Checkup{Dial: s.Dial, Kind: kind, Brief: s.proven, Timeout: timeout, Within: within, Lag: s.lag}
 }
 
 // HasOneKey reports whether a request does not send the key. Trials need keys of their own.

@@ -98,6 +98,41 @@ func TestCheckup_NodesApart(t *testing.T) {
 	}
 }
 
+// Requests that an earlier run has proved only show that the cluster is ready: one write, and a read
+// at each node.
+func TestSetup_Proven(t *testing.T) {
+	d, err := describe(`{read: {send: "GET {{.Key}}", absent: ""}, write: {send: "PUT {{.Key}} {{.Value}}", ok: DONE}}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.Model, d.Mix = history.ModelCASRegister, map[string]int{history.Read: 1, history.Write: 1}
+	var writes, reads atomic.Int64
+	node := func(lacking int64) string {
+		var own atomic.Int64
+		return serveLines(t, func(line string, conn net.Conn) bool {
+			if strings.HasPrefix(line, "PUT") {
+				writes.Add(1)
+				fmt.Fprintln(conn, "DONE")
+			} else if reads.Add(1); own.Add(1) <= lacking {
+				fmt.Fprintln(conn)
+			} else {
+				fmt.Fprintln(conn, 1)
+			}
+			return true
+		})
+	}
+	s, err := d.Start(clients.Run{Proven: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.(*session).lag = 0
+	n1 := first(node(0), node(3))
+	err = s.Setup(t.Context(), []cluster.Node{n1, {Name: "n2", Cluster: n1.Cluster}})
+	if err != nil || writes.Load() != 1 || reads.Load() != 1+4 {
+		t.Errorf("%d writes and %d reads, error %v", writes.Load(), reads.Load(), err)
+	}
+}
+
 // The first election uses up none of the rounds in which reads may lag.
 func TestCheckup_Election(t *testing.T) {
 	d, err := describe(`{read: {send: "GET {{.Key}}", absent: ""}, write: {send: "PUT {{.Key}} {{.Value}}", ok: DONE},

@@ -38,6 +38,7 @@ type Checkup struct {
 	Kind    workload.Kind
 	Queue   string        // empty: a new one
 	OneKey  bool          // the client ignores keys, so no result is known
+	Brief   bool          // the client is known to be right, so the trials only wait for the cluster
 	Timeout time.Duration // of one operation
 	Within  time.Duration // limits the wait for a node that serves
 	Lag     time.Duration // how long an operation may take to show in reads
@@ -174,7 +175,9 @@ func (c *Checkup) trials() []Trial {
 // At sends the trials to one node, with a pause after each.
 func (c *Checkup) At(ctx context.Context, n cluster.Node, pause time.Duration) Result {
 	s, trials, spoilt := c.sit(n), c.trials(), false
-	s.first = trials[0]
+	if s.first = trials[0]; c.Brief && s.first.Op.F == history.Read {
+		trials = trials[1:2] // the first write, which oneCluster reads
+	}
 	for _, t := range trials {
 		if t.Then && spoilt {
 			continue
@@ -185,7 +188,7 @@ func (c *Checkup) At(ctx context.Context, n cluster.Node, pause time.Duration) R
 		}
 		wait.For(ctx, pause)
 	}
-	if s.Wrong == 0 && !c.OneKey {
+	if s.Wrong == 0 && !c.OneKey && !c.Brief {
 		s.runRaces(ctx, pause)
 	}
 	return s.end()

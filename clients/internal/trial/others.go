@@ -3,7 +3,9 @@ package trial
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"schism/cluster"
@@ -21,19 +23,25 @@ func (c *Checkup) oneCluster(ctx context.Context, r Result, nodes []cluster.Node
 	}
 	ctx, done := pending.For(ctx, "all nodes to have the value that was written")
 	defer done()
-	end := time.Now().Add(c.Within)
-	for _, n := range nodes {
-		for c.isUnwritten(ctx, n, r.first) {
-			pending.Seen(ctx, n.Name+" has none")
-			if time.Now().After(end) {
-				r.Wrong++
-				r.Apart = true
-				r.Transcript += fmt.Sprintf("  ✗ %s still has no value for %s after %v. Do the nodes form one cluster?\n"+
-					"    Check how the scenario lets them find each other.\n", n.Name, r.first.Op.Key, c.Within)
-				return r
+	end, apart := time.Now().Add(c.Within), make([]bool, len(nodes))
+	var readers sync.WaitGroup
+	for i, n := range nodes {
+		readers.Go(func() {
+			for c.isUnwritten(ctx, n, r.first) {
+				pending.Seen(ctx, n.Name+" has none")
+				if apart[i] = time.Now().After(end); apart[i] {
+					return
+				}
+				time.Sleep(c.Lag / 4)
 			}
-			time.Sleep(c.Lag / 4)
-		}
+		})
+	}
+	readers.Wait()
+	if i := slices.Index(apart, true); i >= 0 {
+		r.Wrong++
+		r.Apart = true
+		r.Transcript += fmt.Sprintf("  ✗ %s still has no value for %s after %v. Do the nodes form one cluster?\n"+
+			"    Check how the scenario lets them find each other.\n", nodes[i].Name, r.first.Op.Key, c.Within)
 	}
 	return r
 }

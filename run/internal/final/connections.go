@@ -6,8 +6,8 @@ import (
 	"schism/workload"
 )
 
-// connections are the clients that the readers share. A node may accept no more of them than it had
-// in the workload.
+// connections are the clients that the readers share. A node may accept no more of them than it has
+// had in a workload.
 type connections struct {
 	dial func(node string) workload.Client
 	most int // of each node

@@ -52,7 +52,7 @@ type Reader struct {
 	Keys      []string // that clients have used
 	Reused    bool     // the cluster also holds the keys of earlier runs
 	Dial      func(node string) workload.Client
-	Clients   int           // that each node had in the workload, so it takes as many now
+	Clients   int           // that each node has had at once, so it takes as many now
 	Timeout   time.Duration // of one operation
 	ValueSize int
 	Eventual  bool // the system only promises that its nodes agree at the end

@@ -3,7 +3,6 @@ package final
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -24,25 +23,42 @@ const (
 
 // readKeys reads each key once, and returns how many it has read. It ends at the first that fails.
 func (l *keyReader) readKeys(ctx context.Context, keys []string) (read int, missing string, err error) {
+	var failed sync.Once
+	unread := l.share(ctx, keys, func(ctx context.Context, by *keyReader, key string) bool {
+		why, failure := by.read(ctx, key)
+		if why != "" || failure != nil {
+			failed.Do(func() { missing, err, l.Unread = why, failure, key })
+		}
+		return why == "" && failure == nil
+	})
+	read = len(keys) - len(unread)
+	l.rest = slices.DeleteFunc(unread, func(key string) bool { return key == l.Unread })
+	return read, missing, err
+}
+
+// share calls read for each key until it fails, and returns the keys that are left. Helpers take a
+// part of the keys if that is slow.
+func (l *keyReader) share(
+	ctx context.Context, keys []string, read func(ctx context.Context, by *keyReader, key string) bool,
+) (unread []string) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var taken, done atomic.Int64
-	var failed sync.Once
-	unread := slices.Clone(keys) // a key that is read becomes empty
-	next := func(by *keyReader) bool {
-		i := int(taken.Add(1)) - 1
-		if i >= len(keys) {
-			return false
+	unread = slices.Clone(keys) // a key that is read becomes empty
+	readOn := func(by *keyReader) {
+		for ctx.Err() == nil {
+			i := int(taken.Add(1)) - 1
+			if i >= len(keys) {
+				return
+			}
+			pending.Seen(ctx, fmt.Sprintf("%d of %d keys are read", done.Load(), len(keys)))
+			if !read(ctx, by, keys[i]) {
+				stop()
+			} else if ctx.Err() == nil {
+				unread[i] = ""
+				done.Add(1)
+			}
 		}
-		pending.Seen(ctx, fmt.Sprintf("%d of %d keys are read", done.Load(), len(keys)))
-		if why, failure := by.read(ctx, keys[i]); why != "" || failure != nil {
-			failed.Do(func() { missing, err, l.Unread = why, failure, keys[i] })
-			stop()
-		} else if ctx.Err() == nil {
-			unread[i] = ""
-			done.Add(1)
-		}
-		return ctx.Err() == nil
 	}
 	var helpers []*keyReader
 	var group sync.WaitGroup
@@ -50,31 +66,40 @@ func (l *keyReader) readKeys(ctx context.Context, keys []string) (read int, miss
 	needsHelp := func() bool {
 		reading := time.Since(began) - (l.starting - before) // helpers would only start more clients
 		left, each := len(keys)-int(taken.Load()), reading/time.Duration(max(1, done.Load()))
-		return reading > helpAfter && time.Duration(left)*each >= helpFrom && 1+len(helpers) < min(left, l.maxReaders())
+		return reading > helpAfter && time.Duration(left)*each >= helpFrom && left > 0 &&
+			1+len(helpers) < min(len(keys), l.maxReaders())
 	}
-	for next(l) {
+	l.served = func() {
 		for needsHelp() {
 			helper := l.newKeyReader(l.through)
 			helper.timeout, helper.final, helper.clients, helper.reached = l.timeout, l.final, l.clients, l.reached
 			helpers = append(helpers, helper)
-			group.Go(func() {
-				for next(helper) {
-				}
-			})
+			helper.skew = len(helpers)
+			group.Go(func() { readOn(helper) })
 		}
 	}
+	readOn(l)
+	l.served = nil
 	group.Wait()
-	l.rest = slices.DeleteFunc(unread, func(key string) bool { return key == "" || key == l.Unread })
 	for _, helper := range helpers {
-		if helper.progress.After(l.progress) {
-			l.progress = helper.progress
-		}
-		maps.Copy(l.shown, helper.shown)
-		for node, keys := range helper.late {
-			l.late[node] = append(l.late[node], keys...)
+		l.adopt(helper)
+	}
+	return slices.DeleteFunc(unread, func(key string) bool { return key == "" })
+}
+
+// adopt takes over what a helper has seen.
+func (l *keyReader) adopt(helper *keyReader) {
+	if helper.progress.After(l.progress) {
+		l.progress = helper.progress
+	}
+	for key, values := range helper.shown {
+		for node, v := range values {
+			l.noteShown(node, key, v)
 		}
 	}
-	return int(done.Load()), missing, err
+	for node, keys := range helper.late {
+		l.late[node] = append(l.late[node], keys...)
+	}
 }
 
 // ReadRest reads the keys that Read has given up. The run stays undecided if nothing is wrong with
@@ -105,7 +130,7 @@ func (l *keyReader) maxReaders() int {
 	if !consumes && l.stateful() || l.Eventual || l.Clients == 0 {
 		return 1
 	}
-	return l.perNode() * len(l.heard)
+	return l.perNode() * l.nodes
 }
 
 // perNode returns how many clients each node may have.

@@ -71,6 +71,9 @@ type keyReader struct {
 	timeout  time.Duration // of one read; it grows if no node answers in time
 	starting time.Duration // how long it has waited for clients to start
 	through  func(context.Context) ([]string, error)
+	nodes    int    // how many that has returned
+	skew     int    // the index of the first node to ask, so that helpers do not all wait for one
+	served   func() // is called after each read that is ok; may be nil
 	clients  *connections
 	failures map[string]uint     // how many reads in a row have failed at each node
 	seen     map[string]bool     // what was taken out of a queue
@@ -118,7 +121,9 @@ func (l *keyReader) readKey(ctx context.Context, key string) (missing string, er
 		}
 		taken, timedOut := false, false // at one node or more
 		var late []string
-		for _, node := range nodes {
+		l.nodes = len(nodes)
+		for i := range nodes {
+			node := nodes[(l.skew+i)%len(nodes)]
 			if l.late[node] != nil && !again { // it would delay every key
 				late = append(late, node)
 				continue
@@ -183,6 +188,10 @@ func (l *keyReader) readLate(ctx context.Context, node string) (missing string, 
 		answered = answered || took < l.timeout
 		switch {
 		case a.Kind == history.OK:
+			keys = l.share(ctx, keys, func(ctx context.Context, by *keyReader, key string) bool {
+				a, _, err := by.readAt(ctx, node, key)
+				return err == nil && a.Kind == history.OK // otherwise this loop tries it again
+			})
 			served, answered = time.Now(), false
 		case time.Since(served) <= l.Limit:
 		case answered:
@@ -234,6 +243,9 @@ func (l *keyReader) readAt(ctx context.Context, node, key string) (a workload.An
 	}
 	l.heard[node] = l.heard[node] || a.Kind == history.OK || took < l.timeout
 	l.Health.NoteLastRead(node, a.Kind == history.OK)
+	if a.Kind == history.OK && l.served != nil {
+		l.served()
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.note(process, node, a.Kind)

@@ -370,6 +370,65 @@ func TestFinalReads_SharedClients(t *testing.T) {
 	})
 }
 
+// If each read takes long, helpers do not wait for the first key, nor all for the same node.
+func TestFinalReads_HighLatency(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const keys, each = 20, 1200 * time.Millisecond
+		nodes, began := []string{"n1", "n2", "n3", "n4"}, time.Now()
+		r := readerOf("register", func(string) workload.Client { return sluggish(each) }, 30*time.Second)
+		for r.Timeout, r.Clients = 10*time.Second, 5; len(r.Keys) < keys; {
+			r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
+		}
+		counts, missing, err := r.finalReads(t.Context(), 1, func(context.Context) ([]string, error) { return nodes, nil })
+		if took := time.Since(began); err != nil || missing != "" || counts.Read != keys || took > 6*each {
+			t.Errorf("%+v in %v, missing %q, error %v", counts, took, missing, err)
+		}
+	})
+}
+
+// behind is a slow client whose node wakes at some time, and has the value 1 from another time on.
+type behind struct{ wakes, catchesUp time.Time }
+
+func (behind) Close() {}
+func (b behind) Do(ctx context.Context, op workload.Op) workload.Answer {
+	if time.Now().Before(b.wakes) {
+		return sluggish(time.Hour).Do(ctx, op)
+	}
+	a := sluggish(200*time.Millisecond).Do(ctx, op)
+	if !time.Now().Before(b.catchesUp) {
+		a.Value = history.Int(1)
+	}
+	return a
+}
+
+// A node that has missed its first answers reads its keys side by side too. The run still waits
+// until each other node has caught up.
+func TestFinalReads_LateNodeSideBySide(t *testing.T) {
+	const keys = 100
+	for lag, limit := range map[time.Duration]time.Duration{0: 15 * time.Second, 20 * time.Second: 2 * time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			began, book := time.Now(), new(notebook)
+			nodes := map[string]behind{"n1": {catchesUp: began.Add(lag)}, "n2": {wakes: began.Add(3 * time.Second)}}
+			r := readerOf("register", func(node string) workload.Client { return nodes[node] }, 30*time.Second)
+			r.Complete = func(_ string, v history.Value) bool { return !history.IsNil(v) }
+			for r.Recorder, r.Timeout, r.Clients = book, time.Second, 4; len(r.Keys) < keys; {
+				r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
+			}
+			_, missing, err := r.finalReads(t.Context(), 1,
+				func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
+			whole := make(map[string]bool)
+			for _, e := range book.events {
+				if e.Kind == history.OK && !history.IsNil(e.Value) {
+					whole[e.Node+e.Key] = true
+				}
+			}
+			if took := time.Since(began); err != nil || missing != "" || len(whole) != 2*keys || took > limit {
+				t.Errorf("lag %v: %d whole reads in %v, missing %q, error %v", lag, len(whole), took, missing, err)
+			}
+		})
+	}
+}
+
 // longPoller is a client of logs with one record, at the offset 7. It waits if it finds no record.
 type longPoller struct{ lost string } // the key whose record it lacks
 

@@ -34,9 +34,11 @@ type Hunt struct {
 	// Formed reports whether an earlier cluster like this one has become ready. Two leaders at the
 	// start are then no mistake in the scenario, so the run goes on. It may be nil.
 	Formed func() bool
-	// Answered is true if such a cluster has also given the right answers to these requests. Wrong
-	// answers at the start are then the system's, so the run goes on.
+	// Answered is true if such a cluster has also given the right answers to these requests. The
+	// run then tries only one. Wrong answers at the start are the system's, so it goes on.
 	Answered bool
+	// Clients is how many clients the system is known to take. The last reads may use as many.
+	Clients int
 	// Played is called when the clients and faults are over, and the history's file has their events.
 	// The end of the run may take minutes.
 	Played func()
