@@ -68,7 +68,7 @@ type resumer interface{ Rest(key string) workload.Op }
 // keyReader reads keys one at a time, each through one node after the other.
 type keyReader struct {
 	*Reader
-	timeout  time.Duration // of one read; it grows if no node answers in time
+	timeout  time.Duration // of one read; it grows if answers are slow
 	starting time.Duration // how long it has waited for clients to start
 	through  func(context.Context) ([]string, error)
 	nodes    int    // how many that has returned
@@ -161,7 +161,7 @@ func (l *keyReader) readKey(ctx context.Context, key string) (missing string, er
 			return cmp.Or(refused.ByNode(), "no node answered"), nil
 		case !taken:
 			if timedOut { // a long list takes longer than the operations of the workload
-				l.timeout = max(l.timeout, min(2*l.timeout, l.Limit/4))
+				l.waitFor(2 * l.timeout)
 			}
 			l.clients.close() // the next attempt has new connections
 			pending.Seen(ctx, fmt.Sprintf("key %s: %s", key, refused.ByNode()))
@@ -170,6 +170,9 @@ func (l *keyReader) readKey(ctx context.Context, key string) (missing string, er
 	}
 	return "", nil
 }
+
+// waitFor raises the time-out of the next reads, within a limit.
+func (l *keyReader) waitFor(d time.Duration) { l.timeout = max(l.timeout, min(d, l.Limit/4)) }
 
 // readLate reads the keys once more that a node was slow to refuse, or did not answer. It gives up
 // when failures in a row have taken Limit: a thousand keys could take hours. A node that refuses
@@ -243,8 +246,11 @@ func (l *keyReader) readAt(ctx context.Context, node, key string) (a workload.An
 	}
 	l.heard[node] = l.heard[node] || a.Kind == history.OK || took < l.timeout
 	l.Health.NoteLastRead(node, a.Kind == history.OK)
-	if a.Kind == history.OK && l.served != nil {
-		l.served()
+	if a.Kind == history.OK {
+		l.waitFor(3 * took) // otherwise each slightly slower read makes its node late
+		if l.served != nil {
+			l.served()
+		}
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -386,6 +386,26 @@ func TestFinalReads_HighLatency(t *testing.T) {
 	})
 }
 
+// The workload's time-out may be about as long as a read takes.
+func TestFinalReads_CloseTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const keys = 40
+		var dialed atomic.Int32
+		book := new(notebook)
+		r := readerOf("register", func(string) workload.Client {
+			return sluggish(900*time.Millisecond + time.Duration(1-dialed.Add(1)%2)*300*time.Millisecond)
+		}, 30*time.Second)
+		for r.Recorder, r.Timeout, r.Clients = book, time.Second, 4; len(r.Keys) < keys; {
+			r.Keys = append(r.Keys, fmt.Sprint("k", len(r.Keys)))
+		}
+		counts, missing, err := r.finalReads(t.Context(), 1,
+			func(context.Context) ([]string, error) { return []string{"n1", "n2"}, nil })
+		if reads := len(book.events) / 2; err != nil || missing != "" || counts.Read != keys || reads != 2*keys {
+			t.Errorf("%+v after %d reads, missing %q, error %v", counts, reads, missing, err)
+		}
+	})
+}
+
 // behind is a slow client whose node wakes at some time, and has the value 1 from another time on.
 type behind struct{ wakes, catchesUp time.Time }
 
