@@ -21,14 +21,15 @@ import (
 type Run struct {
 	text []byte // of its scenario
 	past *history.History
-	// found has the anomalies of its result. It is nil without one.
-	found []string
+	// found has the names of the anomalies in its result. It is nil without one.
+	found     []string
+	anomalies []checker.Anomaly
 }
 
 // Load reads the run in a directory. Its result may be nil.
 func Load(dir history.RunDir, result *checker.Result) (r Run, err error) {
 	if result != nil {
-		r.found = result.Found()
+		r.found, r.anomalies = result.Found(), result.Anomalies
 	}
 	if r.text, err = os.ReadFile(dir.Scenario()); err == nil {
 		r.past, err = history.Load(dir.History())
@@ -177,10 +178,17 @@ func nameOne(fault *nemesis.Step, chosen, nodes []string) {
 // atEnd is later than all faults.
 const atEnd = math.MaxInt64
 
-// ProvedAt returns when a run had shown an anomaly. If it went on afterwards, the final check may
-// have chosen a much later example for its proof.
+// ProvedAt returns when a run had first shown an anomaly. The final check may have chosen a much
+// later example for its proof. The checks during the run may notice the first one only when the
+// next fault has begun.
 func (r Run) ProvedAt(a *checker.Anomaly) time.Duration {
-	return min(r.noticedAt(a), endOfProof(r.past, a))
+	at := min(r.noticedAt(a), endOfProof(r.past, a))
+	for _, other := range r.anomalies {
+		if a != nil && other.Name == a.Name && a.Name != checker.CrashedNode {
+			at = min(at, endOfProof(r.past, &other))
+		}
+	}
+	return at
 }
 
 // noticedAt is atEnd for a crash, because later ones may have other errors. An anomaly may have

@@ -145,6 +145,26 @@ func TestStruck_Noticed(t *testing.T) {
 	}
 }
 
+// The next fault had begun before the run noticed a wrong answer, and the proof quotes a later one.
+func TestStruck_EarliestExample(t *testing.T) {
+	r := stored(t, "[{sequence: [{pause: n3, for: 1s}, {kill: n1, for: 1s}]}]", "n3", "n1")
+	r.past.Faults[0].Start, r.past.Faults[1].Start = time.Second, 3*time.Second
+	r.past.Operations = []history.Operation{
+		{F: history.Read, Call: 1, CallTime: 2 * time.Second}, {F: history.Read, Call: 2, CallTime: time.Minute},
+	}
+	r.past.Noticed = []history.Event{{Error: checker.StaleRead, Time: int64(4 * time.Second)}}
+	for early, want := range map[string]string{checker.StaleRead: "pause", checker.Reordered: "pause kill"} {
+		r.anomalies = []checker.Anomaly{{Name: checker.StaleRead, Ops: []int64{2}}, {Name: early, Ops: []int64{1}}}
+		c, err := r.Struck(&r.anomalies[0], false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(causes.Faults(c.Scenario), " "); got != want {
+			t.Errorf("after a %s: got %s, want %s", early, got, want)
+		}
+	}
+}
+
 // A node has lacked writes, and the next leader has shown them again. The result then has no loss.
 func TestStruck_NoticedAsLoss(t *testing.T) {
 	r := stored(t, "[{sequence: [{pause: n3, for: 1s}, {kill: n1, for: 1s}]}]", "n3", "n1")
