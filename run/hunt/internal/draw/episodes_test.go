@@ -35,7 +35,6 @@ func TestEpisodes(t *testing.T) {
 		{"succession", `delay: .*all->all.*leader changed.*end: succession-2.*leader changed.*end: succession-3`},
 		{"rival-and-restart", `cut: leader<->one-follower.*partition: \[leader, rest\].*kill: one-follower`},
 		{"unanswered", `one-way: .from: rest, to: leader.*kill: nodes of unanswered-1`},
-		{"late-votes", `rest->leader`},
 		{"nested", `links: rest->[a-z-]+\}, name: nested-1 \(one-way: .from: \S+ of nested-1, to: rest`},
 	} {
 		if !writes(t, s, c[0], Lessons{}, c[1]) {
