@@ -79,6 +79,9 @@ func (r *run) leaveAfterExit(ctx context.Context, leave func()) {
 
 // awaitRecovery waits until the system serves again, or the wait could add little.
 func (r *run) awaitRecovery(asked context.Context, last *final.Reader) error {
+	if (r.o.Hunt.Hurry > 0 || r.o.StopAt != "") && r.journal.halted.Load() {
+		return nil // the wait would be too short for a proof
+	}
 	ctx, stop := r.impatient(asked)
 	var judging sync.WaitGroup
 	defer judging.Wait()

@@ -75,6 +75,29 @@ func TestRun_StopAt(t *testing.T) {
 	}
 }
 
+// A run that has ended at its anomaly does not wait for a restarted node to serve again.
+func TestRun_StopAt_RestartedNode(t *testing.T) {
+	virtually(t, "it refuses", func(t *testing.T) {
+		s := cutLeader(t, "cluster.system=plain-memory", "cluster.options.defects=[stale-reads]", "cluster.nodes=5",
+			"workload.duration=9s",
+			"nemesis=[{at: 1s, for: 100ms, kill: n5}, {at: 3s, for: 5s, partition: [n1, rest]}]")
+		o := inMemory(t)
+		o.StopAt = checker.StaleRead
+		changeCluster(&o, func(m *memory.Cluster, _ cluster.Spec) cluster.Cluster {
+			time.AfterFunc(2500*time.Millisecond, func() { m.Refuse("n5") })
+			return m
+		})
+		began := time.Now()
+		outcome, h := mustRun(t.Context(), t, s, o)
+		if h.Halted == nil || !found(outcome.Result, checker.StaleRead) {
+			t.Fatalf("the run has found %v, and was halted by %v", outcome.Result.Found(), h.Halted)
+		}
+		if took := time.Since(began) - h.Halted.At(); took > 2*time.Second {
+			t.Errorf("the run went on for %v", took)
+		}
+	})
+}
+
 // The last reads show a loss, and a dead replica would make the run wait for minutes.
 func TestRun_StopOnAnomaly_LastReads(t *testing.T) {
 	for name, c := range map[string]struct {
