@@ -39,6 +39,7 @@
 //   - The times until the first write, a start, and a recovery of all nodes. Later runs wait a
 //     multiple of these, and a crash during a recovery waits as long for its moment.
 //     A run without a first write can prove nothing, so it ends within seconds.
+//   - How many clients the system takes. The final reads of later runs may use as many.
 //   - That the load is too high: a kind of operation never succeeds, or the fewest jobs keep the
 //     machine busy. The next 30 runs have fewer clients, a lower rate, more keys and longer
 //     time-outs. After eight good runs, a single bad one is not enough for that (learn.go).
