@@ -98,8 +98,8 @@ func TestCheckup_NodesApart(t *testing.T) {
 	}
 }
 
-// Requests that an earlier run has proved only show that the cluster is ready: one write, and a read
-// at each node.
+// Requests that an earlier run has proved only show that the cluster is ready: one write, and a
+// read at each node.
 func TestSetup_Proven(t *testing.T) {
 	d, err := describe(`{read: {send: "GET {{.Key}}", absent: ""}, write: {send: "PUT {{.Key}} {{.Value}}", ok: DONE}}`)
 	if err != nil {
