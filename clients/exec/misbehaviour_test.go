@@ -214,13 +214,20 @@ func TestRun_EveryWorkload(t *testing.T) {
 				set = []string{"client.env={MODEL: " + kind.Model + "}",
 					"client.operations=[" + strings.Join(slices.Collect(maps.Keys(kind.Mix)), ", ") + "]"}
 			}
-			outcome, err := run.Run(t.Context(), parse(t, "none", kind.Name, set...), run.Options{
-				Binary: testenv.Schism(t), Out: filepath.Join(t.TempDir(), "run"), Progress: runtest.Log(t),
-			})
-			if err != nil {
-				t.Fatal(err)
+			var r *checker.Result
+			for _, length := range []string{"1s", "5s", "25s"} { // until each kind of operation has succeeded
+				s := parse(t, "none", kind.Name, append(set, "workload.duration="+length)...)
+				outcome, err := run.Run(t.Context(), s, run.Options{
+					Binary: testenv.Schism(t), Out: filepath.Join(t.TempDir(), "run"), Progress: runtest.Log(t),
+				})
+				if err != nil {
+					t.Fatal(err)
+				}
+				if r = outcome.Result; r.Verdict != checker.Vacuous {
+					break
+				}
 			}
-			if r := outcome.Result; r.Verdict != checker.Valid {
+			if r.Verdict != checker.Valid {
 				t.Errorf("%v: %v", r.Verdict, r.Why)
 			}
 		})
