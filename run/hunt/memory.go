@@ -55,6 +55,7 @@ func (s *State) Remember(path string) error {
 	l.Client, l.Ease, l.Calm, l.Slower, l.Used, l.InVain, l.Leader.Tries, l.Pace.FirstWrite = nil, 0, 0, 0, nil, nil, 0, 0
 	l.Leader.Missed, l.Leader.Waited, l.Leader.Late, l.Leader.AtRest, l.Pace.Recovery = "", 0, 0, 0, 0
 	l.Leader.Spared = 0 // a hunt that has this limit would never measure it again
+	l.Clients = 0       // the system may take fewer by now
 	s.Learned = l
 	return nil
 }
@@ -62,7 +63,7 @@ func (s *State) Remember(path string) error {
 // SaveMemory writes what the hunt has learned.
 func (s *State) SaveMemory(path string) error {
 	m := memoryFile{format, filepath.Base(s.File), s.Binaries, s.Learned}
-	m.Learned.Earlier, m.Learned.Stuck, m.Learned.Clients = nil, nil, 0
+	m.Learned.Earlier, m.Learned.Stuck = nil, nil
 	text, err := json.Marshal(m)
 	if err == nil {
 		err = replace(path, append(text, '\n'))

@@ -20,8 +20,12 @@ func TestMemory(t *testing.T) {
 			t.Fatal(err)
 		} else if nights[i].Learned.Leader.Spared > 0 {
 			t.Error("the second night would not take each node away again")
+		} else if nights[i].Learned.Clients > 0 {
+			t.Error("the second night relies on the clients of the first")
 		}
-		hunted(t, nights[i], buggy(), "")
+		if hunted(t, nights[i], buggy(), ""); nights[i].Learned.Clients == 0 {
+			t.Error("the hunt has not learned how many clients the system takes")
+		}
 		nights[i].Learned.Leader.Spared = time.Second
 		if err := nights[i].SaveMemory(file); err != nil {
 			t.Fatal(err)
