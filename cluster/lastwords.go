@@ -102,6 +102,10 @@ const shortStart = 16 << 10
 // Other goroutines may log in between.
 var aboveUsage = lazy.Regexp(`(?m)^(Error: .*)\n(?:.*\n){0,20}Usage:$`)
 
+// assertion matches a failed assertion in any language. If a node has several processes, the others
+// may log after it.
+var assertion = lazy.Regexp(`(?mi)^.*\bassert(ion)? fail.*$`)
+
 // LastWords returns the line that best explains why a process exited: the line that blames the
 // machine or names its crash, or otherwise the last one. The log of this process is between the
 // offsets from and to.
@@ -154,7 +158,14 @@ func bestLine(text []byte) string {
 	if line := aboveUsage().FindSubmatch(text[max(0, len(text)-afterDenial):]); line != nil {
 		return string(line[1])
 	}
-	return logline.Last(string(withoutUsage(text)))
+	if line := logline.AboveTrace(string(end)); line != "" {
+		return line
+	}
+	last := logline.Last(string(withoutUsage(text)))
+	if line := assertion().Find(text[max(0, len(text)-afterDenial):]); line != nil && !logline.Complains(last) {
+		return string(line)
+	}
+	return last
 }
 
 // LastLines returns the last eight lines of a log between two offsets, indented for an error

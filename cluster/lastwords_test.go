@@ -56,6 +56,36 @@ func TestLastWords(t *testing.T) {
 	}
 }
 
+func TestLastWords_AboveTrace(t *testing.T) {
+	const trace = "a.org/db.(*Log).Open\n\t/db/log.go:39\nruntime.goexit\n\t/go/src/runtime/asm_amd64.s:1264\n"
+	for _, c := range [][2]string{
+		{"10:00:01 up\n10:00:02 FATAL no term\n" + trace, "10:00:02 FATAL no term"},
+		{"10:00:01 up\nno term\n" + trace, "no term"},
+		{"no term\n" + trace, "no term"},
+		{"10:00:02 invalid page\nopen the log\n" + trace, "10:00:02 invalid page"},
+		{"10:00:02 invalid\n" + trace + "read\n" + trace + "cannot open\n" + trace, "cannot open; after: 10:00:02 invalid"},
+		{"10:00:01 ERROR old\n" + strings.Repeat("up\n", 20) + "no term\n" + trace, "no term"},
+		{"no term\ngoroutine 1 [running]:\nmain.main()\n\t/db/main.go:7 +0x1d\n", "no term"},
+		{"10:00:02 ERROR no start\na.IOException: a gap\n\tat a.Log.open(Log.java:7)\n\t... 3 more\n",
+			"a.IOException: a gap; after: 10:00:02 ERROR no start"},
+		{"a.AssertionError\n\tat a.b.Log.put(Log.java:7)\n", "a.AssertionError in Log.put"},
+		{"Error: a gap\n    at open (/db/log.js:7:3) {\n  code: 'GAP'\n}\n\nNode.js v18.19.0\n", "Error: a gap"},
+		{"Error: a gap\n\nStack backtrace:\n   0: db::open\n             at ./src/log.rs:7:3\n   1: main\n", "Error: a gap"},
+		{"a gap\n#0 0x4f10 in open\n#1 0x4f20 in main\n", "a gap"},
+		{"10:00:01 ERROR old\n" + trace + "10:00:09 lease lost\n", "10:00:09 lease lost"},
+		{"settings:\n  id: 1\n", "id: 1"},
+		{trace, "/go/src/runtime/asm_amd64.s:1264"},
+
+		{"10:00:01 Assertion failure\n10:00:01 listening\n", "10:00:01 Assertion failure"},
+		{"10:00:01 Assertion failure\n10:00:01 ERROR no term\n", "10:00:01 ERROR no term"},
+	} {
+		log, want := c[0], c[1]
+		if got := LastWords(strings.NewReader(log), 0, int64(len(log))); got != want {
+			t.Errorf("%.60q: got %q, want %q", log, got, want)
+		}
+	}
+}
+
 func TestLastLines_Usage(t *testing.T) {
 	flags := strings.Repeat("  -id string\n    \tthe name of the node\n", 200)
 	for _, c := range [][2]string{
