@@ -297,6 +297,9 @@ func (w *writer) accept(sequence steps) (*scenario.Scenario, error) {
 	if schedule.OnDisk() && (len(w.diskKinds()) == 0 || w.excludes(Disks)) {
 		return nil, unfit("it needs disks that can fail")
 	}
+	if w.lessons.waitsInVain(sequence) {
+		return nil, unfit("it waits for a write or an fsync, and the system makes none for its clients")
+	}
 	if w.excludes(Rejoins) && w.rejoins(sequence) {
 		return nil, unfit("it adds a removed node again, which the system refuses")
 	}

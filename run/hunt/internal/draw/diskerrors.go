@@ -28,6 +28,24 @@ func (l Lessons) aimAtCalls(list steps) {
 	})
 }
 
+// waitsInVain reports whether a step waits for any write or fsync, although runs have shown that
+// the system serves its clients without either. Other recipes aim at its rare calls.
+func (l Lessons) waitsInVain(list steps) (found bool) {
+	seen := slices.ContainsFunc(l.Moments, func(m Moment) bool { return m.Call != "" && m.Runs > 1 })
+	if !seen || max(l.perRun(cluster.CallWrite), l.perRun(cluster.CallFsync)) >= leastCalls/2 {
+		return false
+	}
+	each(list, func(s *step) {
+		switch f := s.Fault.(type) {
+		case *nemesis.DiskError:
+			found = found || f.Files == "" && !f.Held
+		case *nemesis.DiskHang:
+			found = found || f.Files == "" && !f.Held
+		}
+	})
+	return found
+}
+
 // leastCalls is more than the starts of nodes make of one kind of call in a run.
 const leastCalls = 20
 

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ func TestAimDiskErrors(t *testing.T) {
 		fsyncs, writes int // in two runs
 		want           string
 	}{
-		{400, 6, "fsync"}, {4000, 80, "fsync"}, {6, 400, "write"}, {400, 400, "fsync write"}, {6, 6, "fsync write"},
+		{400, 6, "fsync"}, {4000, 80, "fsync"}, {6, 400, "write"}, {400, 400, "fsync write"}, {24, 24, "fsync write"},
 	} {
 		l := Lessons{Moments: []Moment{
 			{Call: "fsync log", Count: c.fsyncs, Runs: 2},
@@ -26,6 +27,17 @@ func TestAimDiskErrors(t *testing.T) {
 			if got := writes(t, s, "refused-write", l, "call: "+call); got != strings.Contains(c.want, call) {
 				t.Errorf("%+v: a disk error strikes %s: %v", c, call, got)
 			}
+		}
+	}
+}
+
+// A system that writes to mapped files and never syncs them makes no call that could fail.
+func TestDiskErrors_WithoutCalls(t *testing.T) {
+	s := surveyed(t, store, everything...)
+	for runs, quiet := range map[int]bool{1: false, 2: true} {
+		l := Lessons{Moments: []Moment{{Call: "write LOCK", Count: 3 * runs, Runs: runs}}}
+		if _, err := tryRecipe(t, s, "refused-write", l, 1); errors.Is(err, ErrUnfit) != quiet {
+			t.Errorf("after %d runs without a frequent call: %v", runs, err)
 		}
 	}
 }
