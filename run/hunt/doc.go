@@ -56,11 +56,11 @@
 //
 // A run may end at its first anomaly. If that is in its last reads, it does not wait for a stuck
 // system. It may go on after an anomaly that a finding already has (verdicts.go), but it waits only
-// briefly for a node that exits at each start. A run that ends early skips episodes and moments,
-// which get their turn back. So does an opening or a theme whose run does not start, up to three
-// times. The same holds for an opening whose run crashes before its first fault: later runs allow
-// the errors of frequent crashes (crashagain.go). If a known bug cuts the first run of a theme
-// short, that theme gets a second one after the first turns of the others.
+// briefly for a node that exits at each start. A run that ends early skips episodes, moments and
+// plain faults, which get their turn back. So does an opening or a theme whose run does not start,
+// up to three times. The same holds for an opening whose run crashes before its first fault: later
+// runs allow the errors of frequent crashes (crashagain.go). If a known bug cuts the first run of a
+// theme short, that theme gets a second one after the first turns of the others.
 //
 // # How a finding is examined
 //

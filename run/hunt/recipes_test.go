@@ -179,3 +179,39 @@ func TestRecipes_SpoiledThemeComesAgain(t *testing.T) {
 		}
 	}
 }
+
+// If each fault ends its run, each kind still strikes one node and then all, and each only once.
+func TestRecipes_SkippedPlainFaults(t *testing.T) {
+	in, err := draw.Survey(draw.Base{Path: "store.yaml", Runtime: process.Runtime{}, Text: []byte(store),
+		Only: []string{"plain-faults"}, Without: allBut("kill", "power-loss", "pause", "delay")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for ends, want := range map[bool]string{
+		true:  "kill: leader, kill: all, power-loss: leader, power-loss: all, delay, delay, pause: leader, pause: all",
+		false: "kill: leader, power-loss: leader, delay",
+	} {
+		h, first := &hunt{Space: in, state: new(State)}, []string(nil)
+		h.state.Learned.Turns = make(draw.Turns)
+		l := draw.Lessons{Turns: h.state.Learned.Turns, Startup: time.Minute} // so the mild kinds share a run
+		l.Leader = draw.Leadership{Known: true, Leads: true, Failover: time.Second, AfterCut: time.Second}
+		for n := 1; n < 20; n++ {
+			one, err := in.Draw(l, 1, n)
+			if err != nil || one.Recipe.Name != "plain-faults" {
+				continue
+			}
+			past, faults := new(history.History), one.Nemesis.Faults(one.Workload.Duration)
+			for _, p := range faults {
+				if past.Faults = append(past.Faults, history.FaultLife{F: p.What.Fault.Kind()}); ends {
+					break
+				}
+			}
+			name, _, _ := strings.Cut(fmt.Sprint(faults[0].What.Fault), ": {")
+			first = append(first, name)
+			h.charge(one, &checker.Result{}, past, time.Second)
+		}
+		if got := strings.Join(first, ", "); got != want {
+			t.Errorf("each fault ends its run: %t; the runs begin with %s, want %s", ends, got, want)
+		}
+	}
+}

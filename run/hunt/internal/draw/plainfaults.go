@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"schism/history"
 	"schism/nemesis"
 )
 
@@ -26,10 +27,39 @@ func (e *episode) plainFaults() (all steps) {
 	}
 	e.writeOnce(30)
 	for _, k := range kinds {
-		all = join(all, e.firstAccepted(func() steps { return e.atOneNode(k) }),
-			e.firstAccepted(func() steps { return e.atAllNodes(k) }))
+		if _, done := e.lessons.Turns[plainFaults+"/"+k.Name+ofOneNode]; !done {
+			all = join(all, e.firstAccepted(func() steps { return e.atOneNode(k) }))
+		}
+		all = join(all, e.firstAccepted(func() steps { return e.atAllNodes(k) }))
 	}
 	return all
+}
+
+// ofOneNode ends the entry in Turns for a kind that has struck one node, but not yet all.
+const ofOneNode = "/one"
+
+// Unplayed returns those of a run's Opens whose plain faults the run has skipped, because an earlier
+// one has ended it. A kind that has already struck one node will only strike all.
+func (turns Turns) Unplayed(one Run, struck []history.FaultLife) (opens []string) {
+	for _, key := range one.Opens {
+		kind, plain := strings.CutPrefix(key, plainFaults+"/")
+		if !plain || len(struck) == 0 {
+			continue
+		}
+		planned, played := 0, len(filter(struck, func(f history.FaultLife) bool { return f.F == kind }))
+		one.Nemesis.Each(func(s *step) {
+			if kindOf(*s).Name == kind {
+				planned++
+			}
+		})
+		if _, onlyAll := turns[key+ofOneNode]; played == 1 && planned > 1 && !onlyAll {
+			turns[key+ofOneNode], played = Turn{}, 0
+		}
+		if played == 0 && planned > 0 {
+			opens = append(opens, key)
+		}
+	}
+	return opens
 }
 
 // nextKinds returns the first kind that has not had its turn. A run has only one, so a bug that is
