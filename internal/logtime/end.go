@@ -23,7 +23,8 @@ type Ending struct {
 }
 
 var trouble = lazy.Regexp(`(?i)\b(e(rr|rror|rro)|wa?rn|warning|fatal|ftl|crit\w*|emerg?|panic\w*|fail\w*|cannot|` +
-	`can't|could not|unable|corrupt\w*|invalid|segmentation|abort\w*|assert\w*|\w*exception)\b|\w(?-i:Error)\b`)
+	`can't|could not|unable|corrupt\w*|invalid|segmentation|abort\w*|assert\w*|\w*exception)\b|\w(?-i:Error)\b|` +
+	`^(?-i:[EF])\d{4,8} `)
 
 // MostRepeated returns the error that the end of a log repeats most, and that still comes twice
 // after an offset: a single line may only answer a test of a port. ok is false without one.

@@ -86,6 +86,8 @@ func TestNewErrors(t *testing.T) {
 		"running|WARN cannot find the end|running":          "",
 		"running|INF the leader has failed|running":         "",
 		"running|load failed|dial failed|dial failed":       "",
+		"running|I0102 abort-after=5m|E0102 a gap":          "E0102 a gap",
+		"running|[Note] aborted a session|DEBUG it failed":  "",
 	} {
 		var text, stamps []byte
 		for i, line := range strings.Split(log, "|") {

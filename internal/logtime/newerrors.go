@@ -7,7 +7,9 @@ import (
 	"schism/internal/lazy"
 )
 
-var mild = lazy.Regexp(`(?i:\b(wa?rn|warning)\b|\blevel"?[=:] ?"?info\b)|\bINFO?\b`)
+// mild matches the level of a line, also as the first letter, as glog has it.
+var mild = lazy.Regexp(`(?i:\b(wa?rn|warning)\b|\blevel"?[=:] ?"?(info|debug)\b)|\b(INFO?|DEBUG|NOTICE)\b|` +
+	`\[Note\]|^[IW]\d{4,8} `)
 
 // Mild reports whether a line calls itself a warning or less. A correct node also logs such lines
 // after a crash.
