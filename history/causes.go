@@ -49,6 +49,9 @@ func (c *Causes) Strings() []string {
 	var lines []string
 	for _, known := range c.all {
 		line := strings.TrimSpace(strings.Join(known.nodes, ", ") + " " + known.what)
+		if len(known.nodes) > 1 && strings.HasPrefix(known.what, "still does ") {
+			line = "each of " + line
+		}
 		if known.times > 1 {
 			line = fmt.Sprintf("%d times: %s", known.times, line)
 		}
