@@ -181,6 +181,7 @@ func TestRecipes_SpoiledThemeComesAgain(t *testing.T) {
 }
 
 // If each fault ends its run, each kind still strikes one node and then all, and each only once.
+// A power loss always has two runs.
 func TestRecipes_SkippedPlainFaults(t *testing.T) {
 	in, err := draw.Survey(draw.Base{Path: "store.yaml", Runtime: process.Runtime{}, Text: []byte(store),
 		Only: []string{"plain-faults"}, Without: allBut("kill", "power-loss", "pause", "delay")})
@@ -189,7 +190,7 @@ func TestRecipes_SkippedPlainFaults(t *testing.T) {
 	}
 	for ends, want := range map[bool]string{
 		true:  "kill: leader, kill: all, power-loss: leader, power-loss: all, delay, delay, pause: leader, pause: all",
-		false: "kill: leader, power-loss: leader, delay",
+		false: "kill: leader, power-loss: leader, power-loss: all, delay",
 	} {
 		h, first := &hunt{Space: in, state: new(State)}, []string(nil)
 		h.state.Learned.Turns = make(draw.Turns)

@@ -29,6 +29,9 @@ func (e *episode) plainFaults() (all steps) {
 	for _, k := range kinds {
 		if _, done := e.lessons.Turns[plainFaults+"/"+k.Name+ofOneNode]; !done {
 			all = join(all, e.firstAccepted(func() steps { return e.atOneNode(k) }))
+			if e.endsAfterOne(k) {
+				return all
+			}
 		}
 		all = join(all, e.firstAccepted(func() steps { return e.atAllNodes(k) }))
 	}
@@ -38,8 +41,18 @@ func (e *episode) plainFaults() (all steps) {
 // ofOneNode ends the entry in Turns for a kind that has struck one node, but not yet all.
 const ofOneNode = "/one"
 
-// Unplayed returns those of a run's Opens whose plain faults the run has skipped, because an earlier
-// one has ended it. A kind that has already struck one node will only strike all.
+// endsAfterOne leaves the power loss of all nodes to the next run. The damage of one node often
+// shows only in the checks at the end of its run, and the damage of all would hide that.
+func (e *episode) endsAfterOne(k nemesis.Kind) bool {
+	if k.Name != "power-loss" || len(e.base.Nodes()) == 1 {
+		return false
+	}
+	delete(e.lessons.Turns, plainFaults+"/"+k.Name)
+	return e.opens(k.Name + ofOneNode)
+}
+
+// Unplayed returns those of a run's Opens whose plain faults the run has skipped, because an
+// earlier one has ended it. A kind that has already struck one node will only strike all.
 func (turns Turns) Unplayed(one Run, struck []history.FaultLife) (opens []string) {
 	for _, key := range one.Opens {
 		kind, plain := strings.CutPrefix(key, plainFaults+"/")
