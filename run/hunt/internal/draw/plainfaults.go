@@ -19,36 +19,49 @@ func (e *episode) plainFaults() (all steps) {
 		return k.Form.Class != nemesis.Changes && k.Name != "load" && (e.drift >= leastDrift || !drifts(k))
 	})
 	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
-	if kinds = e.nextKinds(kinds); len(kinds) == 0 {
-		return e.lacks("each fault has had its turn")
+	alone := e.dueAtOneNode(kinds)
+	if len(alone) == 0 {
+		if kinds = e.nextKinds(kinds); len(kinds) == 0 {
+			return e.lacks("each fault has had its turn")
+		}
 	}
 	if !e.lessons.Leader.Known && len(e.base.Nodes()) >= FewestNodes {
 		e.guess()
 	}
 	e.writeOnce(30)
+	if len(alone) > 0 {
+		return e.firstAccepted(func() steps { return e.atOneNode(alone[0]) })
+	}
 	for _, k := range kinds {
-		if _, done := e.lessons.Turns[plainFaults+"/"+k.Name+ofOneNode]; !done {
+		if !e.lessons.Turns.onlyAtAll(k.Name, e.base.Nodes()) {
 			all = join(all, e.firstAccepted(func() steps { return e.atOneNode(k) }))
-			if e.endsAfterOne(k) {
-				return all
-			}
 		}
 		all = join(all, e.firstAccepted(func() steps { return e.atAllNodes(k) }))
 	}
 	return all
 }
 
-// ofOneNode ends the entry in Turns for a kind that has struck one node, but not yet all.
+// ofOneNode ends the entry in Turns for a kind that has struck one node in a run without all nodes.
 const ofOneNode = "/one"
 
-// endsAfterOne leaves the power loss of all nodes to the next run. The damage of one node often
-// shows only in the checks at the end of its run, and the damage of all would hide that.
-func (e *episode) endsAfterOne(k nemesis.Kind) bool {
-	if k.Name != "power-loss" || len(e.base.Nodes()) == 1 {
-		return false
-	}
-	delete(e.lessons.Turns, plainFaults+"/"+k.Name)
-	return e.opens(k.Name + ofOneNode)
+// onlyAtAll reports whether the turn of a kind leaves out the fault at one node.
+func (turns Turns) onlyAtAll(kind string, nodes []string) bool {
+	_, done := turns[plainFaults+"/"+kind+ofOneNode]
+	return done || strikesApart(kind, nodes)
+}
+
+// The damage of a power loss at one node often shows only when a write needs that node, and the
+// damage at all nodes would hide it. So it has a run of its own. That waits until a failover is
+// timed, because only then the check recovery makes writes depend on each node.
+
+func strikesApart(kind string, nodes []string) bool { return kind == "power-loss" && len(nodes) > 1 }
+
+// dueAtOneNode returns such a kind if its run comes now.
+func (e *episode) dueAtOneNode(kinds []nemesis.Kind) []nemesis.Kind {
+	return filter(kinds, func(k nemesis.Kind) bool {
+		return strikesApart(k.Name, e.base.Nodes()) && e.lessons.Running[Failovers] == 0 && e.owns(k.Name) &&
+			e.opens(k.Name+ofOneNode)
+	})
 }
 
 // Unplayed returns those of a run's Opens whose plain faults the run has skipped, because an
@@ -65,7 +78,7 @@ func (turns Turns) Unplayed(one Run, struck []history.FaultLife) (opens []string
 				planned++
 			}
 		})
-		if _, onlyAll := turns[key+ofOneNode]; played == 1 && planned > 1 && !onlyAll {
+		if played == 1 && planned > 1 && !turns.onlyAtAll(kind, one.Nodes()) {
 			turns[key+ofOneNode], played = Turn{}, 0
 		}
 		if played == 0 && planned > 0 {
