@@ -73,7 +73,7 @@ func (h *hunt) charge(one draw.Run, r *checker.Result, past *history.History, to
 			delete(h.state.Learned.Turns, name)
 		}
 	}
-	h.reopen(h.state.Learned.Turns.Unplayed(one, past.Struck())...)
+	h.reopen(one.Unplayed(past.Struck())...)
 	switch {
 	case r != nil && h.state.crashedEarly(one, r, past):
 		h.reopen(one.Opens...)

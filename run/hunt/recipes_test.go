@@ -181,7 +181,7 @@ func TestRecipes_SpoiledThemeComesAgain(t *testing.T) {
 }
 
 // If each fault ends its run, each kind still strikes one node and then all, and each only once.
-// A power loss always has two runs, and that of the leader waits until a failover is timed.
+// A crash always has two runs, and that of the leader waits until a failover is timed.
 func TestRecipes_SkippedPlainFaults(t *testing.T) {
 	in, err := draw.Survey(draw.Base{Path: "store.yaml", Runtime: process.Runtime{}, Text: []byte(store),
 		Only: []string{"plain-faults"}, Without: allBut("kill", "power-loss", "pause", "delay")})
@@ -189,15 +189,18 @@ func TestRecipes_SkippedPlainFaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	for ends, want := range map[bool]string{
-		true:  "kill: leader, kill: all, power-loss: all, delay, power-loss: leader, delay, pause: leader, pause: all",
-		false: "kill: leader, power-loss: all, delay, power-loss: leader",
+		true:  "kill: all, power-loss: all, delay, kill: leader, power-loss: leader, delay, pause: leader, pause: all",
+		false: "kill: all, power-loss: all, delay, kill: leader, power-loss: leader",
 	} {
 		h, first := &hunt{Space: in, state: new(State)}, []string(nil)
 		h.state.Learned.Turns = make(draw.Turns)
 		l := draw.Lessons{Turns: h.state.Learned.Turns, Startup: time.Minute} // so the mild kinds share a run
-		l.Leader = draw.Leadership{Known: true, Leads: true, Failover: time.Second, AfterCut: time.Second}
+		l.Leader = draw.Leadership{Known: true, Leads: true, AfterCut: time.Second}
+		l.Running = map[string]int{draw.Failovers: 1}
 		for n := 1; n < 20; n++ {
-			l.Running = map[string]int{draw.Failovers: max(0, 7-n)}
+			if len(first) == 3 {
+				l.Leader.Failover = time.Second
+			}
 			one, err := in.Draw(l, 1, n)
 			if err != nil || one.Recipe.Name != "plain-faults" {
 				continue

@@ -11,95 +11,96 @@ import (
 
 const plainFaults = "plain-faults"
 
+// plainFault is a kind of fault at one node or at all. Each has its own entry in Turns.
+type plainFault struct {
+	nemesis.Kind
+	atOne bool
+}
+
+func (f plainFault) turn() string {
+	if f.atOne {
+		return f.Name + "/one"
+	}
+	return f.Name
+}
+
 // plainFaults strikes with the next kind of fault at the leader, and then at all nodes.
 func (e *episode) plainFaults() (all steps) {
 	e.forTheme()
 	e.allowAll()
-	kinds := filter(e.allowed, func(k nemesis.Kind) bool {
-		return k.Form.Class != nemesis.Changes && k.Name != "load" && (e.drift >= leastDrift || !drifts(k))
-	})
-	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
-	alone := e.dueAtOneNode(kinds)
-	if len(alone) == 0 {
-		if kinds = e.nextKinds(kinds); len(kinds) == 0 {
-			return e.lacks("each fault has had its turn")
-		}
+	faults := e.nextPlainFaults()
+	if len(faults) == 0 {
+		return e.lacks("each fault has had its turn")
 	}
 	if !e.lessons.Leader.Known && len(e.base.Nodes()) >= FewestNodes {
 		e.guess()
 	}
 	e.writeOnce(30)
-	if len(alone) > 0 {
-		return e.firstAccepted(func() steps { return e.atOneNode(alone[0]) })
-	}
-	for _, k := range kinds {
-		if !e.lessons.Turns.onlyAtAll(k.Name, e.base.Nodes()) {
-			all = join(all, e.firstAccepted(func() steps { return e.atOneNode(k) }))
+	for _, f := range faults {
+		write := e.atAllNodes
+		if f.atOne {
+			write = e.atOneNode
 		}
-		all = join(all, e.firstAccepted(func() steps { return e.atAllNodes(k) }))
+		all = join(all, e.firstAccepted(func() steps { return write(f.Kind) }))
 	}
 	return all
 }
 
-// ofOneNode ends the entry in Turns for a kind that has struck one node in a run without all nodes.
-const ofOneNode = "/one"
-
-// onlyAtAll reports whether the turn of a kind leaves out the fault at one node.
-func (turns Turns) onlyAtAll(kind string, nodes []string) bool {
-	_, done := turns[plainFaults+"/"+kind+ofOneNode]
-	return done || strikesApart(kind, nodes)
+// nextPlainFaults returns the first faults that have not had their turn. A run has only one kind,
+// so a bug that is easy to find hides no other. But if clusters start slowly, the mild kinds share
+// their runs.
+//
+// The damage of a crash at one node often shows only when a write needs that node, and a crash of
+// all nodes would hide it. So it has a run of its own. That waits until a failover is timed,
+// because only then the check recovery makes writes depend on each node.
+func (e *episode) nextPlainFaults() (next []plainFault) {
+	kinds := filter(e.allowed, func(k nemesis.Kind) bool {
+		return k.Form.Class != nemesis.Changes && k.Name != "load" && (e.drift >= leastDrift || !drifts(k)) &&
+			e.owns(k.Name)
+	})
+	slices.SortStableFunc(kinds, func(a, b nemesis.Kind) int { return cmp.Compare(urgency(b), urgency(a)) })
+	timed := e.lessons.Leader.Failover > 0 || e.lessons.Running[Failovers] == 0
+	room := min(1+int(e.lessons.Startup/SlowStart), 4) // for kinds
+	for _, k := range kinds {
+		if len(next) > 0 && (room == 0 || !shareRun(k, next[0].Kind)) {
+			continue
+		}
+		had, apart := len(next), crashes(k) && len(e.base.Nodes()) > 1
+		if one := (plainFault{k, true}); (timed || !apart) && e.opens(one.turn()) {
+			if next = append(next, one); apart {
+				return next
+			}
+		}
+		if all := (plainFault{k, false}); e.opens(all.turn()) {
+			next = append(next, all)
+		}
+		if len(next) > had {
+			room--
+		}
+	}
+	return next
 }
 
-// The damage of a power loss at one node often shows only when a write needs that node, and the
-// damage at all nodes would hide it. So it has a run of its own. That waits until a failover is
-// timed, because only then the check recovery makes writes depend on each node.
-
-func strikesApart(kind string, nodes []string) bool { return kind == "power-loss" && len(nodes) > 1 }
-
-// dueAtOneNode returns such a kind if its run comes now.
-func (e *episode) dueAtOneNode(kinds []nemesis.Kind) []nemesis.Kind {
-	return filter(kinds, func(k nemesis.Kind) bool {
-		return strikesApart(k.Name, e.base.Nodes()) && e.lessons.Running[Failovers] == 0 && e.owns(k.Name) &&
-			e.opens(k.Name+ofOneNode)
-	})
+func shareRun(a, b nemesis.Kind) bool {
+	mild := func(k nemesis.Kind) bool { return !crashes(k) && !k.Traits.MayExit }
+	return mild(a) && mild(b) && a.Traits.Lingers == b.Traits.Lingers
 }
 
 // Unplayed returns those of a run's Opens whose plain faults the run has skipped, because an
-// earlier one has ended it. A kind that has already struck one node will only strike all.
-func (turns Turns) Unplayed(one Run, struck []history.FaultLife) (opens []string) {
+// earlier one has ended it.
+func (one Run) Unplayed(struck []history.FaultLife) (opens []string) {
+	played := make(map[string]int)
+	for _, f := range struck {
+		played[f.F]++
+	}
 	for _, key := range one.Opens {
-		kind, plain := strings.CutPrefix(key, plainFaults+"/")
-		if !plain || len(struck) == 0 {
-			continue
-		}
-		planned, played := 0, len(filter(struck, func(f history.FaultLife) bool { return f.F == kind }))
-		one.Nemesis.Each(func(s *step) {
-			if kindOf(*s).Name == kind {
-				planned++
-			}
-		})
-		if played == 1 && planned > 1 && !turns.onlyAtAll(kind, one.Nodes()) {
-			turns[key+ofOneNode], played = Turn{}, 0
-		}
-		if played == 0 && planned > 0 {
+		turn, plain := strings.CutPrefix(key, plainFaults+"/")
+		kind, _, _ := strings.Cut(turn, "/")
+		if played[kind]--; plain && len(struck) > 0 && played[kind] < 0 {
 			opens = append(opens, key)
 		}
 	}
 	return opens
-}
-
-// nextKinds returns the first kind that has not had its turn. A run has only one, so a bug that is
-// easy to find hides no other. But if clusters start slowly, the mild kinds share their runs.
-func (e *episode) nextKinds(kinds []nemesis.Kind) (next []nemesis.Kind) {
-	most := min(1+int(e.lessons.Startup/SlowStart), 4)
-	mild := func(k nemesis.Kind) bool { return !crashes(k) && !k.Traits.MayExit }
-	for _, k := range kinds {
-		fits := len(next) == 0 || mild(k) && mild(next[0]) && k.Traits.Lingers == next[0].Traits.Lingers
-		if fits && len(next) < most && e.owns(k.Name) && e.opens(k.Name) {
-			next = append(next, k)
-		}
-	}
-	return next
 }
 
 // urgency puts crashes first. They need no knowledge of the time-outs, which the first runs have
