@@ -52,7 +52,8 @@
 //   - Which workloads are invalid at full speed. They wait until each recipe has had a turn.
 //   - Up to 250 kinds of log lines and 125 kinds of disk calls, each with the faults that it has
 //     followed most often. Renames and truncates come first, then the rarest kinds (moments.go).
-//     Disk errors strike the calls that are frequent. If none is, they only strike at moments.
+//     Disk errors strike the frequent calls that also come before any fault. If no call is
+//     frequent, they only strike at moments.
 //
 // A run may end at its first anomaly. If that is in its last reads, it does not wait for a stuck
 // system. It may go on after an anomaly that a finding already has (verdicts.go), but it waits only

@@ -101,8 +101,11 @@ func (all *moments) add(k *census.Kind, after bool) {
 		}
 		i, *all = len(*all), append(*all, &moment{Line: k.Line, Call: k.Call, After: after})
 	}
-	(*all)[i].Runs++
-	(*all)[i].Add(k.Count, draw.Provokers(k.Causes)...)
+	m := (*all)[i]
+	if m.Runs++; slices.ContainsFunc(k.Causes, func(c census.Cause) bool { return c.Fault == "" }) {
+		m.Calm++
+	}
+	m.Add(k.Count, draw.Provokers(k.Causes)...)
 }
 
 // makeRoom reports whether there is room for another call, or another line. It may forget one that
@@ -175,7 +178,7 @@ func (all *moments) merge(other moments) {
 	for _, m := range other {
 		if own := known[m.key()]; own != nil {
 			own.Count, own.Runs, own.Tried = max(own.Count, m.Count), max(own.Runs, m.Runs), max(own.Tried, m.Tried)
-			own.Struck, own.Missed = max(own.Struck, m.Struck), max(own.Missed, m.Missed)
+			own.Struck, own.Missed, own.Calm = max(own.Struck, m.Struck), max(own.Missed, m.Missed), max(own.Calm, m.Calm)
 		} else if all.makeRoom(m.Call != "") {
 			*all = append(*all, m)
 		}

@@ -139,6 +139,17 @@ func TestMoments_CrashReport(t *testing.T) {
 	}
 }
 
+func TestMoments_Calm(t *testing.T) {
+	var all moments
+	for _, fault := range []string{"", "kill: one", "slow-disk: all", ""} {
+		write := &census.Kind{Call: "write log", Count: 50, Causes: []census.Cause{{Fault: fault}}}
+		learnFrom(t, &all, census.Census{Kinds: []*census.Kind{write}})
+	}
+	if m := all[0]; m.Runs != 4 || m.Calm != 2 {
+		t.Errorf("%d runs have shown the call, %d of them before any fault; want 4 and 2", m.Runs, m.Calm)
+	}
+}
+
 // A slow system has time for few moments, so the risky ones come before the rare ones.
 func TestMoments_RiskyFirst(t *testing.T) {
 	var shown census.Census

@@ -55,14 +55,27 @@ func (l Lessons) often(call string) bool {
 	return l.perRun(call) >= max(leastCalls, l.perRun(cluster.CallFsync)/5)
 }
 
-// perRun returns how often a run makes a call to the files that get it most.
+// perRun returns how often a run makes a steady call to the files that get it most.
 func (l Lessons) perRun(call string) (most int) {
-	for _, m := range l.Moments {
+	for _, m := range l.steadyCalls() {
 		if strings.HasPrefix(m.Call, call+" ") {
 			most = max(most, m.perRun())
 		}
 	}
 	return most
+}
+
+// steadyCalls returns the writes and fsyncs that runs mostly show even before their first fault. A
+// snapshot may take more writes than the log, but a step would wait in vain for the next one.
+func (l Lessons) steadyCalls() []Moment {
+	calls, calmest := filter(l.Moments, func(m Moment) bool {
+		name, _, _ := strings.Cut(m.Call, " ")
+		return name == cluster.CallWrite || name == cluster.CallFsync
+	}), 0
+	for _, m := range calls {
+		calmest = max(calmest, m.Calm)
+	}
+	return filter(calls, func(m Moment) bool { return 4*m.Calm >= calmest })
 }
 
 func (m Moment) perRun() int { return m.Count / max(1, m.Runs) }

@@ -42,6 +42,22 @@ func TestDiskErrors_WithoutCalls(t *testing.T) {
 	}
 }
 
+// A snapshot takes more writes than a mapped log has fsyncs, but it comes too seldom for a step.
+func TestDiskErrors_NotAtBursts(t *testing.T) {
+	s := surveyed(t, store, everything...)
+	for calm, steady := range map[int]bool{1: false, 8: true} {
+		l := Lessons{Leader: Leadership{Known: true, Leads: true, Failover: time.Second}, Moments: []Moment{
+			{Call: "fsync log", Count: 9000, Runs: 9, Calm: 9, After: true},
+			{Call: "write state", Count: 90000, Runs: 9, Calm: calm, After: true},
+		}}
+		for _, recipe := range []string{"refused-write", "skipped-entries"} {
+			if !writes(t, s, recipe, l, "call: fsync") || writes(t, s, recipe, l, "call: write") != steady {
+				t.Errorf("%s aims wrongly if %d of 9 runs show the write before any fault", recipe, calm)
+			}
+		}
+	}
+}
+
 func TestWithRestarts(t *testing.T) {
 	d, err := surveyed(t, store, everything...).newDraft(Lessons{Turns: make(Turns)}, 1, 1)
 	if err != nil {

@@ -82,6 +82,7 @@ type Moment struct {
 	census.Kind
 	After  bool `json:"after_call,omitempty"` // most calls are two moments
 	Runs   int  `json:"runs"`                 // that have shown it
+	Calm   int  `json:"calm,omitempty"`       // those that have shown it before any fault
 	Tried  int  `json:"tried,omitempty"`      // how many steps were to wait for it
 	Struck int  `json:"struck,omitempty"`
 	Missed int  `json:"missed,omitempty"` // how often it did not come in time

@@ -48,10 +48,7 @@ func (e *episode) skippedEntries() (all steps) {
 func (l Lessons) busyCalls() (calls []string) {
 	const most, ofBusiest = 4, 20
 	least := max(leastCalls, l.perRun(cluster.CallWrite)/ofBusiest, l.perRun(cluster.CallFsync)/ofBusiest)
-	busy := filter(l.Moments, func(m Moment) bool {
-		name, _, _ := strings.Cut(m.Call, " ")
-		return m.After && (name == cluster.CallWrite || name == cluster.CallFsync) && m.perRun() >= least
-	})
+	busy := filter(l.steadyCalls(), func(m Moment) bool { return m.After && m.perRun() >= least })
 	slices.SortStableFunc(busy, func(a, b Moment) int { return b.perRun() - a.perRun() })
 	for _, m := range busy[:min(len(busy), most)] {
 		calls = append(calls, m.Call)
