@@ -23,6 +23,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"schism/cluster"
+	"schism/internal/executable"
 	"schism/internal/pending"
 )
 
@@ -231,6 +232,9 @@ func (r *Runtime) imageOf(ctx context.Context, p cluster.Program, log func(strin
 		tools, err := toolFiles(ctx, p.Tools)
 		if err != nil {
 			return "", err
+		}
+		if library := executable.LineLibrary(p.Binary); library != "" {
+			tools = append(tools, file{path: library, from: library})
 		}
 		return r.nodeImage(ctx, p.Binary, log, tools...)
 	case p.Build != nil:

@@ -297,3 +297,5 @@ USER 4711
 	n1.Write(t, "note", "by the node again")
 	wantNoVolumes(t, c, 2) // one for the data, and one from the image
 }
+
+func TestProgram_LineByLine(t *testing.T) { clustertest.LineByLine(t, newRuntime(t)) }

@@ -17,6 +17,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/mesh"
+	"schism/internal/executable"
 	"schism/internal/lazy"
 	"schism/internal/nodeset"
 	"schism/internal/pending"
@@ -351,7 +352,7 @@ func (n *node) configure(setup cluster.Setup) (*container.Config, *container.Hos
 		Image:  c.images[runs.upgrade],
 		Labels: c.labels(n.name, roleNode),
 		Cmd:    setup.Args,
-		Env:    setup.Env,
+		Env:    executable.LineByLine(runs.Binary, setup.Env),
 		// The image's own check would start processes in a paused node.
 		Healthcheck: &container.HealthConfig{Test: []string{"NONE"}},
 	}

@@ -2,9 +2,11 @@ package process_test
 
 import (
 	"os"
+	"runtime"
 	"testing"
 
 	"schism/cluster/clustertest"
+	"schism/cluster/process"
 )
 
 func TestEnvironment_OwnTemporaryFiles(t *testing.T) {
@@ -25,4 +27,11 @@ func TestEnvironment_OwnTemporaryFiles(t *testing.T) {
 	if _, err := os.Stat(folder); !os.IsNotExist(err) {
 		t.Errorf("%s is still there: %v", folder, err)
 	}
+}
+
+func TestEnvironment_LineByLine(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only programs of Linux get the library")
+	}
+	clustertest.LineByLine(t, process.Runtime{Temp: t.TempDir()})
 }

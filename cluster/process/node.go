@@ -12,6 +12,7 @@ import (
 
 	"schism/cluster"
 	"schism/cluster/disk"
+	"schism/internal/executable"
 	"schism/internal/wait"
 )
 
@@ -105,7 +106,7 @@ func (n *node) fork(setup cluster.Setup) (*proc, error) {
 	defer log.Close() // the child has its own copy
 	logged := cluster.LogSize(log)
 	cmd := n.command(context.Background(), n.runs.Load().Binary, setup.Args)
-	cmd.Env = n.environment(setup)
+	cmd.Env = executable.LineByLine(n.runs.Load().Binary, n.environment(setup))
 	cmd.Stdout, cmd.Stderr = log, log
 	releaseAll(n.ports)
 	if spaces := n.cluster.spaces; spaces != nil {

@@ -1,5 +1,5 @@
 // Package executable finds what a program of this machine needs to run elsewhere: its shared
-// libraries, or its interpreter.
+// libraries, or its interpreter. It also has the variables with which it logs each line at once.
 package executable
 
 import (

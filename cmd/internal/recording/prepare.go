@@ -18,6 +18,7 @@ import (
 	"schism/cluster/process"
 	"schism/cmd/internal/recording/guest"
 	"schism/configs/strictyaml"
+	"schism/internal/executable"
 	"schism/scenario"
 )
 
@@ -100,6 +101,10 @@ func (r *Recorder) fill(g *gatherer, s *scenario.Scenario, o Options) (err error
 	g.putAs(guest.Program, o.Binary)
 	g.program("/bin/sh")
 	g.program("nsenter")
+	if library, _ := executable.Stdbuf(); library != "" {
+		g.program("stdbuf")
+		g.file(library)
+	}
 	g.mounter()
 	g.libraries(o.Binary)
 	for _, one := range s.Combinations() {
