@@ -138,8 +138,8 @@ func bestLine(text []byte) string {
 	if line := logline.CaughtSegfault(string(text)); line != "" {
 		return line
 	}
-	if before := logline.WithoutAbortReport(end); len(before) < len(end) {
-		return logline.Last(string(before))
+	if line := logline.AboveAbortReport(string(end)); line != "" {
+		return line
 	}
 	if all := causedBy().FindAllSubmatch(text[max(0, len(text)-afterCause):], -1); all != nil {
 		return string(all[len(all)-1][1])
@@ -161,7 +161,7 @@ func bestLine(text []byte) string {
 	if line := logline.AboveTrace(string(end)); line != "" {
 		return line
 	}
-	last := logline.Last(string(withoutUsage(text)))
+	last := logline.LastEntry(string(withoutUsage(text)))
 	if line := assertion().Find(text[max(0, len(text)-afterDenial):]); line != nil && !logline.Complains(last) {
 		return string(line)
 	}

@@ -27,6 +27,12 @@ func TestLastWords(t *testing.T) {
 		"InnoDB: Failing assertion: n\n[ERROR] db got signal 6 ;\n" + details:  "InnoDB: Failing assertion: n",
 		"7:M # ==> log.c:7 'n' is not true\n" + details:                        "7:M # ==> log.c:7 'n' is not true",
 		"a child was terminated by signal 6\nbye\n":                            "bye",
+		"ERROR no term\n [errno 0]\n\nSignal : [6][SIGABRT]\n" + details:       "ERROR no term [errno 0]",
+		"up\nERROR no log\n [errno 2]\n":                                       "ERROR no log [errno 2]",
+		"members:\n  n1\n":                                                     "n1",
+		"no term\n10:00:02 Received signal Aborted (6)\n" + details:            "no term",
+		"no term\n*** Caught signal (Aborted) **\n" + details:                  "no term",
+		"the handler of signal 6 is ready\nbye\n":                              "bye",
 
 		"[ERROR] old\n[Note] up\n[ERROR] bad page\n[ERROR] no engine\n[ERROR] Aborting\n": "[ERROR] bad page",
 

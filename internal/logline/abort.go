@@ -15,13 +15,14 @@ var abort = lazy.Regexp("(?m)^(.*: Assertion [`'‘].* failed|Assertion failed: 
 func Abort(log string) string { return strings.Join(strings.Fields(abort().FindString(log)), " ") }
 
 // abortReport matches the beginning of what a server prints when it catches its own abort.
-var abortReport = lazy.Regexp(`(?mi)^(=== .* ===\n)?.*(crashed by signal: 6\b|got signal:? 6\b|\*\*\* SIGABRT|` +
-	`Caught signal \(Aborted\))`)
+var abortReport = lazy.Regexp(`(?mi)^(=== .* ===\n)?(.*\*\*\* SIGABRT|` +
+	`(.*\b(crashed by|got|caught|received|fatal) )?signal\W{1,4}(6\b|SIGABRT|Abort))`)
 
-// WithoutAbortReport cuts off the pages of details with which a server hides why it has aborted.
-func WithoutAbortReport(log []byte) []byte {
-	if at := abortReport().FindIndex(log); at != nil && at[0] > 0 {
-		return log[:at[0]]
+// AboveAbortReport returns the last entry of a log before the pages of details with which a server
+// hides why it has aborted, or "".
+func AboveAbortReport(log string) string {
+	if at := abortReport().FindStringIndex(log); at != nil {
+		return LastEntry(log[:at[0]])
 	}
-	return log
+	return ""
 }
