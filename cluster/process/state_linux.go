@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"syscall"
 
 	"schism/cluster"
 	"schism/cluster/wallclock"
@@ -15,7 +16,7 @@ import (
 // is in brackets and may itself contain brackets and spaces.
 func processState(pid int) (cluster.State, error) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ESRCH) { // ESRCH: it was reaped after the open
 		return cluster.Stopped, nil
 	}
 	if err != nil {
