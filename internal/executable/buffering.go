@@ -28,11 +28,15 @@ func LineByLine(binary string, env []string) []string {
 	return append(added, env...)
 }
 
+// launchers start other programs.
+var launchers = strings.Fields(`sh ash bash dash ksh zsh busybox python perl ruby node
+	env nice ionice chrt taskset numactl prlimit setarch timeout time nohup setsid flock stdbuf faketime
+	su sudo runuser setpriv chroot unshare nsenter tini dumb-init strace ltrace valgrind gdb perf`)
+
 // LineLibrary returns the library of this machine that LineByLine names, or "" unless the binary
-// certainly runs with it. A program with AddressSanitizer refuses to start, and a shell or an
-// interpreter may start such a program.
+// certainly runs with it. A program with AddressSanitizer refuses to start, and a launcher may
+// start such a program.
 func LineLibrary(binary string) string {
-	launchers := []string{"sh", "ash", "bash", "dash", "ksh", "zsh", "env", "python", "perl", "ruby", "node"}
 	own, _ := Loader(binary)
 	if own == "" || slices.Contains(launchers, strings.TrimRight(filepath.Base(binary), "0123456789.")) {
 		return ""

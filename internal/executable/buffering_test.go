@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// An image gets no library of this machine, and neither does a shell.
+// An image gets no library of this machine, and neither does a program that starts others.
 func TestLineByLine(t *testing.T) {
-	for _, binary := range []string{"", "/bin/sh"} {
+	for _, binary := range []string{"", "/bin/sh", "/usr/bin/nice", "/usr/bin/timeout"} {
 		if got := LineByLine(binary, []string{"A=b"}); !slices.Equal(got, []string{"PYTHONUNBUFFERED=1", "A=b"}) {
 			t.Errorf("the binary %q gets %q", binary, got)
 		}
