@@ -77,6 +77,7 @@ func lateData(t *testing.T, b *bench) {
 	b.n1.Push(t, "old", lines)
 	b.n1.Push(t, "closed", lines)
 	wantHeld(cluster.Held{Connections: 2})
+	b.n1.awaitSent(t, "old", lines)
 	b.n1.Hang(t, "old")
 	b.n2.Hang(t, "closed")
 	b.n1.Open(t, "n2", "new")

@@ -84,10 +84,7 @@ func endBehindCut(t *testing.T, b *bench) {
 	b.n1.Open(t, "n2", "mute")
 	b.cut(t, both(b.n1, b.n2))
 	b.n1.Push(t, "s", lines)
-	Eventually(t, "n1 has written", patience, func() (bool, string) {
-		s := b.n1.Stream(t, "s")
-		return s.Sent == lines, fmt.Sprintf("%+v", s)
-	})
+	b.n1.awaitSent(t, "s", lines)
 	b.n1.Hang(t, "s")
 	b.n1.Hang(t, "mute") // without any data before it
 	never(t, "n2 saw n1's close behind the cut", func() (bool, string) {
@@ -127,6 +124,16 @@ func deathBehindCut(t *testing.T, b *bench) {
 	if r := b.n1.Ask(t, "n2", "refuse me", silence); r.Failure != "timeout" {
 		t.Errorf("n1 asked a dead node whose messages are cut off: %+v, want a time-out", r)
 	}
+}
+
+// awaitSent waits until a node has written all numbered lines up to want. A close would drop the
+// others.
+func (n *Node) awaitSent(t *testing.T, id string, want int) {
+	t.Helper()
+	Eventually(t, fmt.Sprintf("%s writes line %d of stream %s", n.Name, want, id), patience, func() (bool, string) {
+		s := n.Stream(t, id)
+		return s.Sent == want, fmt.Sprintf("%+v", s)
+	})
 }
 
 // awaitReceived waits until all numbered lines up to want have arrived in order.
