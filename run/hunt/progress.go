@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,8 @@ import (
 	"schism/history"
 	"schism/internal/logline"
 	"schism/run/hunt/internal/draw"
+	"schism/run/internal/census"
+	"schism/scenario"
 )
 
 // sayProgress says every minute what the hunt is doing, until ctx ends.
@@ -67,4 +70,22 @@ func (h *hunt) sayFixed() {
 	if err == nil && h.Runtime.Name() == "docker" && s.Cluster.Runtime != "docker" && s.NeedsContainers() == nil {
 		h.o.Say("starting containers takes much of a hunt's time; with --runtime process, it makes more runs")
 	}
+}
+
+// silentRuns is how many valid runs have had enough faults to make a node log something.
+const silentRuns = 12
+
+// sayIfSilent warns once if the nodes of a cluster log nothing while their peers fail. They
+// probably log to files.
+func (h *hunt) sayIfSilent(s *scenario.Scenario) {
+	const kind = "silent"
+	reaction := func(c census.Cause) bool { return c.Fault != "" && !c.Recovery }
+	reacts := func(m *moment) bool { return m.Line != "" && slices.ContainsFunc(m.Causes, reaction) }
+	if h.state.Verdicts[checker.Valid.String()] < silentRuns || len(s.Nodes()) == 1 || slices.Contains(h.noted, kind) ||
+		slices.ContainsFunc(h.state.Learned.Moments, reacts) {
+		return
+	}
+	h.noted = append(h.noted, kind)
+	h.o.Say("the nodes log nothing when others fail, so faults cannot aim at their lines, and findings may lack " +
+		"their errors; let them log to standard output or standard error, and not only errors")
 }

@@ -120,6 +120,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 			h.state.Learned.learnRejoins(past, r)
 			h.state.Learned.Moments.learn(s, history.RunDir(h.runDir(n)))
 			h.state.Learned.Pace.learnLatency(past)
+			h.sayIfSilent(s)
 		}
 		h.failures = failures
 	})
