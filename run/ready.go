@@ -45,20 +45,30 @@ func (r *run) ready(ctx context.Context) error {
 	} else if err != nil {
 		return fmt.Errorf("the cluster did not become ready: %w; the nodes' logs are in %s/nodes", err, r.dir)
 	}
-	r.awaitJoins(ctx)
+	if err := r.awaitJoins(ctx); err != nil {
+		return err
+	}
 	r.log.Printf("%s, %v after the start of the cluster", state, time.Since(r.began).Round(time.Millisecond))
 	return nil
 }
 
 // awaitJoins gives nodes that join by themselves the time for their next attempt. The first node
 // serves without them, but a fault would strike a cluster that cannot fail over yet.
-func (r *run) awaitJoins(ctx context.Context) {
+func (r *run) awaitJoins(ctx context.Context) error {
 	const limit = 5 * time.Second
 	joining, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	if err := r.watch.AwaitJoined(joining); err != nil && ctx.Err() == nil {
+	err := r.watch.AwaitJoined(joining)
+	if ctx.Err() != nil {
+		return nil
+	}
+	goOn := r.o.Hunt.Joined == nil || r.o.Hunt.Joined(err == nil)
+	if err != nil && !goOn {
+		return fmt.Errorf("%w: %w", hooks.ErrLeftOut, err)
+	} else if err != nil {
 		r.log.Printf("! %v; the clients begin anyway", err)
 	}
+	return nil
 }
 
 // connect prepares the system and its clients, and notes how long the system needed to start. That

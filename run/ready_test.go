@@ -13,6 +13,7 @@ import (
 	"schism/clients"
 	"schism/cluster"
 	"schism/history"
+	"schism/run/internal/hooks"
 	"schism/run/internal/observer"
 	"schism/scenario"
 	"schism/systems"
@@ -100,15 +101,33 @@ func (j joiner) Status(_ context.Context, n cluster.Node) (systems.Status, error
 	return systems.Status{Role: history.Role{Role: "follower"}, Leaderless: time.Now().Before(j.joins)}, nil
 }
 
+func joining(t *testing.T, after time.Duration) *run {
+	r := unready(t)
+	r.watch = observer.New(observer.Config{System: joiner{joins: time.Now().Add(after)}, Cluster: r.cluster,
+		Nodes: r.s.Nodes()})
+	r.health = r.newMonitor()
+	go r.watch.Watch(t.Context())
+	return r
+}
+
+// A hunt may refuse a cluster that a node has not joined.
+func TestRun_NodeIsLeftOut(t *testing.T) {
+	for joins, want := range map[time.Duration]error{3 * time.Second: nil, time.Hour: hooks.ErrLeftOut} {
+		synctest.Test(t, func(t *testing.T) {
+			r, complete := joining(t, joins), false
+			r.o.Hunt.Joined = func(all bool) bool { complete = all; return false }
+			if err := r.ready(t.Context()); !errors.Is(err, want) || complete != (want == nil) {
+				t.Errorf("n2 joins after %v; all have joined: %v; error: %v", joins, complete, err)
+			}
+		})
+	}
+}
+
 // A run waits for a node that joins by itself, but not for long.
 func TestRun_NodeJoinsLate(t *testing.T) {
 	for joins, want := range map[time.Duration]time.Duration{0: 0, 3 * time.Second: 3, time.Hour: 5} {
 		synctest.Test(t, func(t *testing.T) {
-			r, began := unready(t), time.Now()
-			r.watch = observer.New(observer.Config{System: joiner{joins: began.Add(joins)}, Cluster: r.cluster,
-				Nodes: r.s.Nodes()})
-			r.health = r.newMonitor()
-			go r.watch.Watch(t.Context())
+			r, began := joining(t, joins), time.Now()
 			if err := r.ready(t.Context()); err != nil || time.Since(began)/time.Second != want {
 				t.Errorf("n2 joins after %v, and the run begins after %v; error: %v", joins, time.Since(began), err)
 			}

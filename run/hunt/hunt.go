@@ -60,6 +60,7 @@ type hunt struct {
 	interrupted  func() bool // reports whether the caller has ended the hunt
 	saysOvertime sync.Once
 	saysStarts   sync.Once
+	saysLeftOut  sync.Once
 
 	jobs     *jobs
 	examiner examiner
@@ -69,7 +70,8 @@ type hunt struct {
 	formed   sync.Map     // the shapes of the clusters that have become ready
 	answered sync.Map     // the same, each with a workload whose requests it has answered rightly
 	starts   sync.Map     // see playUntilStarted
-	playing  sync.Map     // when each run that goes on began, by its directory
+	leftOut  leftOut
+	playing  sync.Map // when each run that goes on began, by its directory
 
 	choosing sync.Mutex // the recipes take their turns one run at a time; it is taken before mu
 
@@ -94,6 +96,8 @@ type setup struct {
 	ends   shortcuts    // of a repetition
 	waits  atomic.Int32 // above 0 while the run only waits for its system
 	since  atomic.Int64 // when the last such wait began, in Unix nanoseconds
+
+	lastStart bool // the run gets no other cluster
 }
 
 // Run searches until the time of the state is up or ctx ends. The state then has what it found.
@@ -172,6 +176,9 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 		o.Hunt.Recovered = func(took time.Duration) { h.locked(func() { h.state.Learned.Pace.learnRecovery(took) }) }
 		o.Hunt.Played = on.played
 		o.Start, o.Stop, o.Round = on.start, on.giveBack, on.runs
+		if o.Round == 0 { // otherwise the faults of an earlier run may be the cause
+			o.Hunt.Joined = func(all bool) bool { return h.leftOut.admits(on, shape, all) }
+		}
 		h.locked(func() {
 			o.StopOnAnomaly = draw.LastRecipe(s.Nemesis) != draw.Failovers
 			o.Hunt.Known, o.Hunt.Hurry = h.state.looksPast(s), h.state.Learned.usualRecovery(s)

@@ -28,7 +28,16 @@ func (h *hunt) playUntilStarted(ctx context.Context, s *scenario.Scenario, dir s
 	)
 	cluster := like(fmt.Sprint(shapeOf(s), s.Nemesis.OnDisk()))
 	for try := 1; ; try++ {
+		on.lastStart = try == mostStarts
 		r, err := h.play(ctx, s, dir, on)
+		h.leftOut.ended(on, r)
+		if errors.Is(err, hooks.ErrLeftOut) && !ended(ctx) && on.reuse.end(ctx) == nil && os.RemoveAll(dir) == nil {
+			h.saysLeftOut.Do(func() {
+				h.o.Say("a node does not always join its cluster; one run tests whether it ever does, and the others get " +
+					"a new cluster")
+			})
+			continue
+		}
 		if !errors.Is(err, hooks.ErrStart) {
 			h.starts.Store(cluster, true)
 			return r, err
@@ -40,7 +49,7 @@ func (h *hunt) playUntilStarted(ctx context.Context, s *scenario.Scenario, dir s
 			_, seen := h.starts.LoadOrStore(kind, true)
 			again = again && seen && on.reuse.end(ctx) == nil
 		}
-		if !again || try == mostStarts || ended(ctx) || os.RemoveAll(dir) != nil {
+		if !again || on.lastStart || ended(ctx) || os.RemoveAll(dir) != nil {
 			return r, err
 		}
 		h.saysStarts.Do(func() { h.o.Say("the cluster does not always start; the hunt then starts a new one") })

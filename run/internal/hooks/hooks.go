@@ -10,6 +10,9 @@ import (
 // since the run before.
 var ErrStart = errors.New("start the cluster")
 
+// ErrLeftOut begins the error of a run that Hunt.Joined has ended.
+var ErrLeftOut = errors.New("a node has not joined the cluster")
+
 // Hunt changes how a run is checked and how it ends. The zero value changes nothing.
 type Hunt struct {
 	// Hurry limits the last reads of a run that has nothing more to prove: it has ended at its
@@ -37,6 +40,9 @@ type Hunt struct {
 	// Answered is true if such a cluster has also given the right answers to these requests. The
 	// run then tries only one. Wrong answers at the start are the system's, so it goes on.
 	Answered bool
+	// Joined is called before the clients begin. all is false if a node still knows no leader, and
+	// the run then ends unless goOn is true. It may be nil.
+	Joined func(all bool) (goOn bool)
 	// Clients is how many clients the system is known to take. The last reads may use as many.
 	Clients int
 	// Played is called when the clients and faults are over, and the history's file has their events.
