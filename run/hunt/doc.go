@@ -93,7 +93,7 @@
 // a recovery usually takes, the settings stay, and two whole runs are counted before the control.
 // The same holds for an outage with large values, and for a lost write in a system whose reads may
 // lag. If a repetition of another finding meets the first stuck system, it proves that, or stays as
-// an undecided run (stuck.go).
+// an undecided run. It gives up early while a run of the search waits for such a proof (stuck.go).
 //
 // The examiner gets half of the jobs. It gets three quarters in the last third of a hunt, and after
 // ten minutes if three findings wait. It gets a quarter while all findings are ready or seem to be
@@ -124,5 +124,6 @@
 // run gets a new one after an anomaly, a theme, or a fault that may have left something behind. If
 // a start takes ten seconds or more, a cluster keeps its job for its four runs, and up to four mild
 // kinds of faults share their first run. On Docker, a new cluster gets the network and the agents
-// of an old one from a docker.Pool.
+// of an old one from a docker.Pool. A run also gets a new cluster if its first one does not start
+// (starts.go), or leaves a node out (leftout.go).
 package hunt

@@ -243,6 +243,33 @@ func TestComeBack_Stalls(t *testing.T) {
 	}
 }
 
+// It is not worth its proof either while a run of the search has long waited for its own system.
+func TestComeBack_SearchStalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := seenIn(t, buggy(on("lost-write", "kill")), "{kill: one, for: 1s}")
+		h.state.Seen[1].Calm = 2 * time.Second
+		s, err := h.Parse()
+		if err != nil {
+			t.Fatal(err)
+		}
+		want := func(when string, limit time.Duration) {
+			h.locked(func() {
+				if got := h.state.patienceOfWaits(h.state.Findings[0]); got != limit {
+					t.Errorf("%s, the limit of a repetition's waits is %v, want %v", when, got, limit)
+				}
+			})
+		}
+		h.countStall(s)() // a short wait
+		over := h.countStall(s)
+		time.Sleep(time.Second)
+		want("during a usual wait", 0)
+		time.Sleep(time.Minute)
+		want("during a long wait", 9*time.Second)
+		over()
+		want("after the wait", 0)
+	})
+}
+
 // The jobs become fewer while four findings are examined. Those must not share what is left.
 func TestExamine_FewerJobs(t *testing.T) {
 	system := buggy(on("lost-write", "kill"), on("split-brain", "pause"), on("dirty-read", "partition"),

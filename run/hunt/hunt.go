@@ -153,12 +153,16 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	_, o.Hunt.Answered = h.answered.Load(requests)
 	job := repeating
 	o.Finishing = func() func() {
-		rested := h.jobs.rest(job)
+		rested, goesOn := h.jobs.rest(job), func() {}
+		if job == searching {
+			goesOn = h.countStall(s)
+		}
 		on.since.Store(time.Now().UnixNano())
 		on.waits.Add(1)
 		return func() {
 			on.waits.Add(-1)
 			rested()
+			goesOn()
 		}
 	}
 	ready := h.jobs.prepare()

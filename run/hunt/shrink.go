@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"schism/checker"
 	"schism/run/hunt/internal/causes"
 	"schism/run/hunt/internal/shrink"
 )
@@ -124,7 +123,7 @@ func (s *State) patience(f *Finding) time.Duration {
 // limit. If the runs with the anomaly never waited so long, this one has met another problem.
 func (s *State) patienceOfWaits(f *Finding) time.Duration {
 	calm := f.Calm
-	if first := s.Seen[f.Runs[0]]; f.Share == 0 && first != nil && !s.lacks(checker.NoRecovery) {
+	if first := s.Seen[f.Runs[0]]; f.Share == 0 && first != nil && !s.needsStuckProof() {
 		calm = first.Calm // without a stuck system so far, a long wait may prove the first one
 	}
 	if calm == 0 || f.slow() {

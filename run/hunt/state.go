@@ -66,6 +66,8 @@ type State struct {
 	Seen     map[int]*sighting `json:"seen,omitempty"`
 	Learned  experience        `json:"learned,omitzero"`
 	Harmless []string          `json:"harmless,omitempty"`
+
+	stalled int // runs of the search that now wait unusually long for their system
 }
 
 // Finding is one cause of anomalies.

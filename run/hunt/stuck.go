@@ -68,13 +68,28 @@ func seemsToHave(r *checker.Result, anomaly string) bool {
 func (s *State) waitForStuck(f *Finding, run *scenario.Scenario) time.Duration {
 	usual := s.Learned.usualRecovery(run)
 	wait := max(s.patience(f), 5*usual)
-	switch lacks := s.lacks(checker.NoRecovery); {
+	switch lacks := s.needsStuckProof(); {
 	case f.slow() || s.patience(f) == 0 || lacks && 2*wait > stuckProof:
 		return 0
 	case !lacks: // a slow system's usual time has enough room already
 		return max(s.patience(f), min(5*usual, usual+briefOutage))
 	}
 	return wait
+}
+
+// needsStuckProof reports whether the hunt has no stuck system, and no run of the search that is
+// about to prove one.
+func (s *State) needsStuckProof() bool { return s.lacks(checker.NoRecovery) && s.stalled <= 0 }
+
+// countStall counts a run of the search as stalled from the time when its wait for the system
+// becomes unusually long, until the wait is over.
+func (h *hunt) countStall(s *scenario.Scenario) (over func()) {
+	long := time.AfterFunc(h.usualEnd(s), func() { h.locked(func() { h.state.stalled++ }) })
+	return func() {
+		if !long.Stop() {
+			h.locked(func() { h.state.stalled-- })
+		}
+	}
 }
 
 // lacks reports whether an anomaly would make the first finding with its name.
