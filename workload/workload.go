@@ -119,10 +119,11 @@ type Options struct {
 	Round int
 }
 
-// name returns the name of a key in this round: x, and x-1 in the second one.
+// name returns the name of a key in this round: x, and xr1 in the second one. A key may name a
+// table or a bucket, so it has only small letters and digits, as the keys of a client's check do.
 func (o Options) name(key string) string {
 	if o.Round > 0 {
-		key += fmt.Sprintf("-%d", o.Round)
+		key += fmt.Sprintf("r%d", o.Round)
 	}
 	return key
 }

@@ -52,8 +52,8 @@ nemesis: [{at: 100ms, for: 100ms, %s: n1}]
 		started    int // how often node n1 says so in its log
 	}{
 		{"pause", `"x"`, 1},
-		{"restart", `"x-1"`, 1},
-		{"pause", `"x-2"`, 0},
+		{"restart", `"xr1"`, 1},
+		{"pause", `"xr2"`, 0},
 	} {
 		s, err := scenario.Parse("", fmt.Appendf(nil, text, want.fault))
 		if err != nil {
@@ -71,7 +71,7 @@ nemesis: [{at: 100ms, for: 100ms, %s: n1}]
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, key := range []string{`"x"`, `"x-1"`, `"x-2"`} {
+		for _, key := range []string{`"x"`, `"xr1"`, `"xr2"`} {
 			if has := bytes.Contains(events, []byte(key)); has != (key == want.key) {
 				t.Errorf("run %d: the history has the key %s: %v", round, key, has)
 			}
