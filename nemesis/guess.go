@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -12,6 +13,7 @@ import (
 	"schism/clock"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/wait"
 )
 
 // GuessLeaders returns the Leadership of a system that does not say who leads. The guess is the
@@ -25,9 +27,19 @@ func GuessLeaders(e *Env, writers func() []string) Leadership {
 	return &guess{env: e, writers: writers, turn: semaphore.NewWeighted(1)}
 }
 
+// AskOrGuess returns the Leadership of a system that does not always say who leads: its status may
+// fail or hang as soon as one node is away. It guesses as GuessLeaders does, but only if writes have
+// succeeded for the time patience, and the nodes still name no leader.
+func AskOrGuess(nodes Leadership, patience time.Duration, e *Env, writers func() []string) Leadership {
+	return &guess{env: e, writers: writers, turn: semaphore.NewWeighted(1), nodes: nodes, patience: patience}
+}
+
 type guess struct {
-	env     *Env
-	writers func() []string
+	env      *Env
+	writers  func() []string
+	nodes    Leadership // nil: they never say who leads
+	patience time.Duration
+	unnamed  atomic.Bool // the nodes have left the last question to a guess
 
 	turn           *semaphore.Weighted // guards the rest
 	leader, former string
@@ -52,21 +64,58 @@ func (g *guess) LastLeaders(ctx context.Context) (leader, former string, err err
 	}
 }
 
-func (*guess) RegionLeader(context.Context) (string, error) {
+func (g *guess) RegionLeader(ctx context.Context) (string, error) {
+	if g.nodes != nil {
+		return g.nodes.RegionLeader(ctx)
+	}
 	return "", errors.New("traffic does not show a region leader")
 }
 
-// estimate chooses among the nodes that reach a majority. If a fault has removed the last leader,
-// one of them must serve a write first, because the traffic of an election does not show who wins.
+// ask waits until the nodes name a leader. It gives up if writes succeed without that, and at once
+// if it has given up the last time too.
+func (g *guess) ask(ctx context.Context) (string, error) {
+	ctx, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	go wait.Once(ctx, func() bool { return len(g.writers()) > 0 }, func() {
+		if !g.unnamed.Load() {
+			clock.Sleep(ctx, g.patience)
+		}
+		giveUp()
+	})
+	return g.nodes.Leader(ctx)
+}
+
+// estimate returns the leader that the nodes name, or else a guess.
 func (g *guess) estimate(ctx context.Context) (leader, former string, err error) {
+	if g.nodes != nil {
+		if leader, err = g.ask(ctx); err != nil && ctx.Err() != nil {
+			return "", "", err
+		}
+		g.unnamed.Store(err != nil)
+	}
+	if err := g.turn.Acquire(ctx, 1); err != nil {
+		return "", "", errors.New("cannot guess the leader: the time was up")
+	}
+	defer g.turn.Release(1)
+	if leader == "" {
+		if leader, err = g.measure(ctx); err != nil {
+			return "", "", fmt.Errorf("cannot guess the leader: %w", err)
+		}
+	}
+	if leader != g.leader {
+		g.leader, g.former = leader, g.leader
+	}
+	return g.leader, g.former, nil
+}
+
+// measure chooses among the nodes that reach a majority. If a fault has removed the last leader,
+// one of them must serve a write first, because the traffic of an election does not show who wins.
+func (g *guess) measure(ctx context.Context) (string, error) {
 	meter, ok := g.env.Cluster.(cluster.TrafficMeter)
 	if !ok {
-		return "", "", errors.New("cannot guess the leader: this runtime does not measure traffic")
+		return "", errors.New("this runtime does not measure traffic")
 	}
 	missing := "the time was up"
-	if g.turn.Acquire(ctx, 1) == nil {
-		defer g.turn.Release(1)
-	}
 	for windows := 0; ctx.Err() == nil; clock.Sleep(ctx, conditionPoll) {
 		able := g.candidates(ctx)
 		isAble := func(node string) bool { return slices.Contains(able, node) }
@@ -76,29 +125,22 @@ func (g *guess) estimate(ctx context.Context) (leader, former string, err error)
 		}
 		if g.env.SoleWriter != nil {
 			if writer := g.env.SoleWriter(); isAble(writer) {
-				return g.choose(writer)
+				return writer, nil
 			}
 		}
 		missing = "no majority of the nodes exchanges data"
 		sent, err := meter.Traffic(ctx, trafficWindow)
 		if err != nil && ctx.Err() == nil {
-			return "", "", fmt.Errorf("cannot guess the leader: %w", err)
+			return "", err
 		}
 		if windows++; windows <= quietWindows {
 			able = withoutCoordinators(g.env.Layout, able)
 		}
 		if leader := busiest(g.env.cuts.free(cluster.AllLinks(able)), sent, g.writers()); leader != "" {
-			return g.choose(leader)
+			return leader, nil
 		}
 	}
-	return "", "", errors.New("cannot guess the leader: " + missing)
-}
-
-func (g *guess) choose(node string) (leader, former string, err error) {
-	if node != g.leader {
-		g.leader, g.former = node, g.leader
-	}
-	return g.leader, g.former, nil
+	return "", errors.New(missing)
 }
 
 // candidates returns the nodes with data that reach a majority. If none does, but the system still

@@ -8,6 +8,7 @@ import (
 
 	"schism/checker"
 	"schism/cluster"
+	"schism/history"
 	"schism/run/internal/memory"
 )
 
@@ -16,15 +17,18 @@ func TestRun_GuessLeader(t *testing.T) {
 		"workload.duration=20s", "workload.stop=after-faults", `nemesis=[{at: 1s, sequence: [
 			{partition: [leader, rest], until: leader changed, within: 2s},
 			{kill: leader, until: leader changed, within: 2s}, {pause: former-leader, for: 1s}]}]`}
+	struck := func(h *history.History) (nodes []string) {
+		for _, f := range h.Struck() {
+			nodes = slices.Concat(nodes, f.Resolved().Targets["leader"], f.Resolved().Targets["former-leader"])
+		}
+		return nodes
+	}
+	withoutMeter := func(c *memory.Cluster, _ cluster.Spec) cluster.Cluster { return struct{ cluster.Cluster }{c} }
 	virtually(t, "it follows the leader", func(t *testing.T) {
 		outcome, h := mustRun(t.Context(), t, cutLeader(t, set...), inMemory(t))
 		again(t, outcome)
-		var struck []string
-		for _, f := range h.Struck() {
-			struck = slices.Concat(struck, f.Resolved().Targets["leader"], f.Resolved().Targets["former-leader"])
-		}
-		if r := outcome.Result; r.Verdict != checker.Valid || !slices.Equal(struck, []string{"n1", "n2", "n2"}) {
-			t.Errorf("%v after faults of %v: %v", r.Verdict, struck, r.Why)
+		if r := outcome.Result; r.Verdict != checker.Valid || !slices.Equal(struck(h), []string{"n1", "n2", "n2"}) {
+			t.Errorf("%v after faults of %v: %v", r.Verdict, struck(h), r.Why)
 		}
 		if len(h.Roles) > 0 {
 			t.Errorf("checks would take the guesses for facts: %v", h.Roles)
@@ -47,6 +51,23 @@ func TestRun_GuessLeader(t *testing.T) {
 			t.Errorf("n2 leads, and the log is:\n%s%v", log, err)
 		}
 	})
+	virtually(t, "the nodes name no leader while one is away", func(t *testing.T) {
+		hides := append(set, "cluster.system=memory", "cluster.options.defects=[names-with-all]")
+		outcome, h := mustRun(t.Context(), t, cutLeader(t, hides...), inMemory(t))
+		if r := outcome.Result; r.Verdict != checker.Valid || !slices.Equal(struck(h), []string{"n1", "n2", "n2"}) {
+			t.Errorf("%v after faults of %v: %v", r.Verdict, struck(h), r.Why)
+		}
+		outcome, _ = mustRun(t.Context(), t, cutLeader(t, append(hides, "cluster.guess-leader=false")...), inMemory(t))
+		wantVerdict(t, outcome.Result, checker.Vacuous, "leader changed")
+	})
+	virtually(t, "no guess while the nodes name the leader", func(t *testing.T) {
+		o := inMemory(t)
+		changeCluster(&o, withoutMeter)
+		outcome, h := mustRun(t.Context(), t, cutLeader(t, append(set, "cluster.system=memory")...), o)
+		if r := outcome.Result; r.Verdict != checker.Valid || !slices.Equal(struck(h), []string{"n1", "n2", "n2"}) {
+			t.Errorf("%v after faults of %v: %v", r.Verdict, struck(h), r.Why)
+		}
+	})
 	virtually(t, "no failover", func(t *testing.T) {
 		s := cutLeader(t, append(set, "cluster.options.defects=[no-failover]")...)
 		outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
@@ -54,7 +75,7 @@ func TestRun_GuessLeader(t *testing.T) {
 	})
 	virtually(t, "no meter", func(t *testing.T) {
 		o := inMemory(t)
-		changeCluster(&o, func(c *memory.Cluster, _ cluster.Spec) cluster.Cluster { return struct{ cluster.Cluster }{c} })
+		changeCluster(&o, withoutMeter)
 		outcome, _ := mustRun(t.Context(), t, cutLeader(t, set...), o)
 		wantVerdict(t, outcome.Result, checker.Vacuous, "does not measure traffic")
 	})

@@ -326,6 +326,9 @@ func (r *run) runWorkload(ctx context.Context) (p history.Process, err error) {
 	}
 	if r.s.Cluster.GuessLeader {
 		faults.Leaders = nemesis.GuessLeaders(env, r.health.Fastest)
+		if r.watch.System != nil {
+			faults.Leaders = nemesis.AskOrGuess(r.watch, r.watch.Timeout(), env, r.health.Fastest)
+		}
 	}
 	if err := r.clients.canAsk(); err != nil {
 		return 0, err

@@ -76,10 +76,6 @@ func (s *Scenario) usualChecks(first string) []string {
 func checkAbilities(s *Scenario, d *strictyaml.Document) {
 	const choose = "name nodes, or use a selector such as one, minority or random(2)"
 	_, leader := s.Cluster.Options.(systems.Leader)
-	if leader && s.Cluster.GuessLeader {
-		d.Errorf("remove this line", []any{&s.Cluster.GuessLeader, &s.Cluster},
-			"guess-leader: the system %s says who leads", s.Cluster.Name())
-	}
 	leader = leader || s.Cluster.GuessLeader
 	_, logged := s.Cluster.Options.(systems.Logged)
 	views := s.Cluster.Options.Program("schism").Sketch(s.Nodes())

@@ -28,7 +28,7 @@ type ClusterSpec struct {
 	Nodes      int
 	System     string         // a name of Systems; empty: the scenario itself describes a program
 	Options    systems.System // its settings
-	// GuessLeader lets faults aim at the leader of a system that does not say who that is.
+	// GuessLeader lets faults aim at the leader of a system that does not always say who that is.
 	GuessLeader bool
 	// Supervise starts a node again that exits by itself.
 	Supervise bool

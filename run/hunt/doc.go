@@ -28,6 +28,7 @@
 //     a fault. If that helps, each later run begins so. If not, none waits for an election.
 //     If a failover takes over 6 s or never comes, another run lets the clients rest. If that is
 //     three times as quick, later runs demand it under load too (leadership.go).
+//     If the writes go on, but no node claims to lead until the fault ends, later runs may guess.
 //     If writes never stop, or no node seems to lead, another run takes each node away in turn. Its
 //     longest gap then limits outages as a failover does, but recipes take no times from it.
 //     Once a kill is timed, cuts and pauses wait for the run that times a cut.

@@ -29,6 +29,7 @@ func TestHunt_TimesFailovers(t *testing.T) {
 		tries           int
 	}{
 		"it says who leads":      {"memory", "", true, 1},
+		"only with all nodes":    {"memory", "names-with-all", true, 1},
 		"followers forward":      {"plain-memory", "", true, 1},
 		"only the leader serves": {"plain-memory", "leader-only", true, 1},
 		"no failover":            {"plain-memory", "no-failover", false, 2},
@@ -52,7 +53,9 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 			got := state.Learned.Leader
 			timed := 300*time.Millisecond <= got.Failover && got.Failover < 600*time.Millisecond
 			settles := c.defects == "slow-copies"
-			if !got.Leads || timed != c.failsOver || got.Forwards != (c.defects == "" || settles) || len(state.Findings) > 0 {
+			unnamed := c.defects == "names-with-all"
+			if !got.Leads || timed != c.failsOver || got.Forwards != (c.defects == "" || settles || unnamed) ||
+				got.Unnamed != unnamed || len(state.Findings) > 0 {
 				t.Fatalf("the hunt has learned %+v from %s", got, state.Counts())
 			}
 			var later string
@@ -63,6 +66,9 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 				}
 				if at := s.Nemesis[0].At; at >= draw.Settling != settles {
 					t.Errorf("the faults of run %d begin after %v", 2+n, at)
+				}
+				if guesses := s.Cluster.GuessLeader; guesses != (unnamed || c.system == "plain-memory") {
+					t.Errorf("run %d has guess-leader: %v", 2+n, guesses)
 				}
 				s.Nemesis.Each(func(step *nemesis.Step) { later += step.String() + "\n" })
 			}

@@ -34,6 +34,11 @@ func (l *leadership) learn(h *history.History, retries bool) string {
 		said = fmt.Sprintf("a node takes over from the leader within %v, but only while the clients rest; later runs "+
 			"demand a failover under load too", l.AtRest)
 	}
+	if l.Leads && !l.Unnamed && namesNoSuccessor(h) {
+		l.Unnamed = true
+		said += "; the nodes name no leader while one of them is away, so later runs guess it then. " +
+			"Let cluster.leader ask only for the node's own view"
+	}
 	if settle := draw.Leadership(*l).Settle(); settle > settled {
 		said += fmt.Sprintf("; a new cluster cannot fail over yet, so its faults begin after %v", settle)
 	}
@@ -97,6 +102,18 @@ func (l *leadership) learnFromEachNode(h *history.History, members []string) str
 	}
 	l.Spared = longest.Round(10 * time.Millisecond)
 	return fmt.Sprintf("writes stop for at most %v without any one node; later runs report long outages", l.Spared)
+}
+
+// namesNoSuccessor reports whether the writes went on after each fault of the leader, and no node
+// ever claimed to lead before the fault was over.
+func namesNoSuccessor(h *history.History) bool {
+	faults, seen := h.Struck(), h.Sightings()
+	return len(seen) > 0 && len(faults) > 0 && !slices.ContainsFunc(faults, func(f history.FaultLife) bool {
+		_, over := writeGap(h, f, leaderIn(f)...)
+		return !over || len(leaderIn(f)) == 0 || slices.ContainsFunc(seen, func(s history.Sighting) bool {
+			return f.Start < s.At && s.At < f.End && s.Leads() && !slices.Contains(leaderIn(f), s.Node)
+		})
+	})
 }
 
 func leaderIn(f history.FaultLife) []string { return f.Resolved().Targets[string(nemesis.Leader)] }

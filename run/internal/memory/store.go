@@ -32,6 +32,7 @@ const (
 	leaderOnly    = "leader-only"    // no defect: the other nodes refuse clients
 	noPositions   = "no-positions"   // no defect: a status has no term and no position in the log
 	namesNone     = "names-none"     // no defect: the status of the last node never names a leader
+	namesWithAll  = "names-with-all" // no defect: a status names a leader only if all nodes talk to it
 	threeReplicas = "three-replicas" // no defect: a write also needs two of n1, n2 and n3
 	evicts        = "evicts"         // no defect: it waits for a silent node, which must then rejoin
 	noFailover    = "no-failover"    // no defect: only the first node can lead
@@ -60,7 +61,7 @@ var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, depose
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts,
-	idleReads, takesBack, listsEarly, deposedRefuses, staysOut, joinsSlowly, noLeader}
+	idleReads, takesBack, listsEarly, deposedRefuses, staysOut, joinsSlowly, noLeader, namesWithAll}
 
 const (
 	// Latency is how long a node takes to answer.

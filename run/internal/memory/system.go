@@ -69,6 +69,9 @@ func (*system) Status(ctx context.Context, to cluster.Node) (s systems.Status, e
 		} else if c.has(namesNone) && to.Name == c.lastNode() {
 			s.Leader = ""
 		}
+		if c.has(namesWithAll) && c.count(func(other string) bool { return !c.talk(to.Name, other) }) > 0 {
+			s.Role = history.Role{Role: "follower"}
+		}
 		if !c.has(noPositions) {
 			s.Term, s.Commit, s.Applied = n.term, uint64(n.applied), uint64(n.applied)
 		}

@@ -63,8 +63,8 @@ func (e *episode) failovers() (all steps) {
 	if i < 0 || len(kinds) == 0 {
 		return e.lacks("the hunt has timed the failovers that it can")
 	}
-	if !inTurn {
-		e.guess()
+	if !inTurn { // the nodes have yet to show that they name a leader while one of them is away
+		e.try(guessLeader)
 	}
 	e.beat = cmp.Or(e.base.ElectionTimeout(), time.Second/2)
 	e.registers()
@@ -126,10 +126,12 @@ func (d *draft) expectFailover() {
 	}
 }
 
-// guess lets the run guess the leader, if the system does not say who that is.
+const guessLeader = "cluster.guess-leader=true"
+
+// guess lets the run guess the leader, if the system does not always say who that is.
 func (d *draft) guess() {
-	if !d.Leads {
-		d.try("cluster.guess-leader=true")
+	if !d.Leads || d.lessons.Leader.Unnamed {
+		d.try(guessLeader)
 	}
 }
 

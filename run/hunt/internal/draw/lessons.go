@@ -58,6 +58,8 @@ type Leadership struct {
 	// Spared is the longest gap in the writes while each node in turn was away. It is 0 if the system
 	// needs one of them. Only systems that seem to have no leader are tested so.
 	Spared time.Duration `json:"spared,omitempty"`
+	// Unnamed is true if the nodes name no leader while the old one is away, although writes succeed.
+	Unnamed bool `json:"unnamed,omitempty"`
 	// Forwards is true if the clients of all nodes get their writes to the leader.
 	Forwards bool `json:"forwards,omitempty"`
 }
