@@ -125,7 +125,7 @@ func (x observed) cutOff(node string, at time.Duration) string {
 		for _, group := range x.h.Header.Layout.Groups(all) {
 			switch lost := slices.DeleteFunc(slices.Clone(group), func(n string) bool { return !slices.Contains(beyond, n) }); {
 			case 2*len(lost) < len(group):
-			case 2*len(lost) == len(group):
+			case 2*len(lost) == len(group), len(group) == 1:
 				return checker.ShowList(lost)
 			case len(group) < len(all):
 				return "the majority of " + checker.ShowList(group)

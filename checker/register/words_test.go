@@ -60,6 +60,18 @@ func TestExplain_CutOffFromHalf(t *testing.T) {
 	}
 }
 
+// Nor has a single coordinator.
+func TestExplain_CutOffFromCoordinator(t *testing.T) {
+	h := script(t, staleStory)
+	h.Header.Nodes = []string{"n1", "n2", "n3", "n4", "n5"}
+	h.Header.Layout.DataAt = [][]string{{"n5"}, {"n1", "n2", "n3", "n4"}}
+	h.Faults = []history.FaultLife{partition(15*time.Second, -1)}
+	c := Checker{}.Check(t.Context(), h)
+	if len(c.Anomalies) != 1 || !strings.HasSuffix(c.Anomalies[0].Message, " n1 was cut off from n5.") {
+		t.Errorf("got %+v", c.Anomalies)
+	}
+}
+
 func TestExplain_NodeBelieved(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
