@@ -40,19 +40,22 @@ func (s *Scenario) Slowest() time.Duration {
 		start = 30 * time.Second
 	}
 	start = cmp.Or(s.Cluster.Options.Program("schism").Ready.Within, start)
-	return max(30*time.Second, start, rounds*s.ElectionTimeout(), rounds*s.Timeouts.Failover, s.Timeouts.Slowest)
+	return max(30*time.Second, start, rounds*s.ElectionTimeout(), s.Timeouts.manyFailovers(), s.Timeouts.Slowest)
 }
+
+// manyFailovers returns how long a failover may take if it needs several attempts. A slow one mostly
+// waits until a lease ends, and that does not happen ten times in a row.
+func (t Timeouts) manyFailovers() time.Duration { return min(10*t.Failover, 3*t.Failover+time.Minute) }
 
 // longestOutage returns for how long a healthy majority may serve no write; 0: there is no limit.
 func (s *Scenario) longestOutage() time.Duration {
-	const failovers = 10
 	switch size, _ := s.Workload.Size(); {
 	case s.Timeouts.Failover == 0:
 		return 0
 	case size > 0: // a node may need a large snapshot first
 		return 2 * s.Slowest()
 	}
-	return max(20*time.Second, failovers*s.Timeouts.Failover, 2*s.Timeouts.Slowest)
+	return max(20*time.Second, s.Timeouts.manyFailovers(), 2*s.Timeouts.Slowest)
 }
 
 func (t *Timeouts) check(d *strictyaml.Document) {

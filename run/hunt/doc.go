@@ -24,7 +24,7 @@
 //   - The workloads of a client program, unless the scenario names them: it sends each workload
 //     once, and leaves out those that get errors (client.go).
 //   - The failover time after a kill and after a cut, which is the gap in the writes. If no node
-//     takes over within 20 s of the kill or 60 s of the cut, it tries once more after 15 s without
+//     takes over within 40 s of the kill or 60 s of the cut, it tries once more after 15 s without
 //     a fault. If that helps, each later run begins so. If not, none waits for an election.
 //     If a failover takes over 6 s or never comes, another run lets the clients rest. If that is
 //     three times as quick, later runs demand it under load too (leadership.go).

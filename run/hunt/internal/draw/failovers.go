@@ -80,11 +80,12 @@ func (e *episode) failovers() (all steps) {
 	} else if inTurn {
 		return e.withoutEachNode(kinds[i])
 	}
-	rounds, within := 3, max(LongestFailover, 4*e.beat)
+	unit := max(LongestFailover, 4*e.beat)
+	rounds, within := 3, 2*unit // many leases last 30 s by default
 	if again {
-		rounds, within = 1, 3*within
+		rounds, within = 1, 3*unit
 	} else if kinds[i] != "kill" {
-		rounds, within = 2, 3*within
+		rounds, within = 2, 3*unit
 	}
 	for range rounds {
 		all = join(all, during(e.fault(isolating(kinds[i]), nemesis.Leader), until(nemesis.UntilLeaderChanged, within),
@@ -120,9 +121,12 @@ func (d *draft) expectFailover() {
 		start := min(d.lessons.Startup/2, (2*d.lessons.Startup+usualSlowest)/10)
 		d.try(fmt.Sprintf("timeouts.failover=%v", max(failover, start).Round(10*time.Millisecond)))
 	}
-	slowest := max(usualSlowest, d.lessons.Leader.AfterCut*3/2).Round(time.Second)
-	if limit := d.base.LivenessLimits().Outage; 0 < limit && limit < 3*d.lessons.Leader.AfterCut {
-		d.propose("timeouts.slowest", slowest)
+	needed := 3 * d.lessons.Leader.AfterCut
+	if d.lessons.Startup > usualSlowest { // the limit has fewer than ten of such slow failovers
+		needed = max(needed, 2*d.lessons.Startup+usualSlowest)
+	}
+	if limit := d.base.LivenessLimits().Outage; 0 < limit && limit < needed {
+		d.propose("timeouts.slowest", max(usualSlowest, needed/2).Round(time.Second))
 	}
 }
 

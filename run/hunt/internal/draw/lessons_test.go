@@ -25,6 +25,23 @@ func TestLessons_Failover(t *testing.T) {
 	}
 }
 
+// A hunt of ten minutes must be able to prove an outage of a system with long leases. A correct one
+// must have the time to start.
+func TestLessons_LongestOutage(t *testing.T) {
+	s := surveyed(t, store)
+	for name, c := range map[string]struct{ startup, failover, want time.Duration }{
+		"ten failovers":      {time.Second, 5 * time.Second, 50 * time.Second},
+		"three and a minute": {time.Second, 30 * time.Second, 150 * time.Second},
+		"two slow starts":    {time.Minute, time.Second, 150 * time.Second},
+	} {
+		l := Lessons{Startup: c.startup, Leader: Leadership{Known: true, Leads: true, Failover: c.failover}}
+		run := byRecipe(t, s, "kills", l, 1)
+		if got := run.LivenessLimits().Outage; got != c.want || run.Slowest() > c.want {
+			t.Errorf("%s: an outage may last %v, and a recovery %v; want %v", name, got, run.Slowest(), c.want)
+		}
+	}
+}
+
 func TestLessons_DefaultWorkloadFails(t *testing.T) {
 	s := surveyed(t, store)
 	for n := 1; n <= 30; n++ {
