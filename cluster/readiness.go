@@ -82,7 +82,7 @@ func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <
 	}
 }
 
-// setUp is no part of CheckReady, which a later run on the same cluster calls too.
+// setUp is no part of CheckReady, which changes nothing.
 func (p Program) setUp(ctx context.Context, c Cluster, node string) error {
 	if p.Ready.Setup == nil {
 		return nil

@@ -272,6 +272,9 @@ func (r *run) start(ctx context.Context) error {
 	if logs, ok := r.cluster.(cluster.Logs); ok {
 		r.journal.logs.Store(&logs)
 	}
+	if r.o.Round > 0 { // the first run has set the cluster up, and a second time may fail
+		program.Ready.Setup = nil
+	}
 	system, _ := r.s.Cluster.Options.(systems.Leader)
 	r.watch = observer.New(observer.Config{
 		System: system, Program: program, Cluster: r.cluster, Nodes: r.s.Nodes(), Layout: layout,

@@ -37,6 +37,44 @@ func TestReuse_Directory(t *testing.T) {
 	}
 }
 
+// A setup such as `cockroach init` succeeds only once in a cluster.
+func TestReuse_Setup(t *testing.T) {
+	clustertest.Parallel(t)
+	s, err := scenario.Parse("", fmt.Appendf(nil, `
+name: set-up-once
+cluster:
+  runtime: process
+  binary: %q
+  nodes: 1
+  ports: [client, peer]
+  command: >-
+    node --name {{.Node}} --data {{.Data}} --listen-client {{.Addr "client"}}
+    --listen-peer {{.Addr "peer"}} --peers {{list .Nodes "{name}={peer}"}}
+  setup: {command: "mkdir {{.Data}}/once"}
+  ready: {within: 30s}
+client:
+  read: {http: POST /v1/op, body: '{"op": "get", "key": {{.Key}}}', value: .value, absent: .value == null}
+  write: {http: POST /v1/op, body: '{"op": "put", "key": {{.Key}}, "value": {{.Value}}}', ok: .ok == true}
+workload: {clients: 2, rate: 100/s, duration: 1m, stop: after-faults}
+nemesis: [{sequence: [{until: written, within: 30s}, {restart: n1}, {until: recovered, within: 30s}]}]
+`, testenv.Schism(t)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	on := &reuse{dir: filepath.Join(t.TempDir(), "cluster")}
+	defer on.end(t.Context())
+	for round := range 2 {
+		outcome, err := run.Run(t.Context(), s, run.Options{Out: filepath.Join(t.TempDir(), "run"), Start: on.start,
+			Stop: on.giveBack, Round: round, Binary: testenv.Schism(t)})
+		if err != nil {
+			t.Fatalf("run %d: %v", round, err)
+		}
+		if r := outcome.Result; r.Verdict != checker.Valid {
+			t.Errorf("run %d is %v: %v", round, r.Verdict, r.Why)
+		}
+	}
+}
+
 // Runs that use a cluster in turn have keys and logs of their own.
 func TestReuse(t *testing.T) {
 	clustertest.Parallel(t)
