@@ -34,7 +34,8 @@
 //     Once a kill is timed, cuts and pauses wait for the run that times a cut.
 //     If a failover takes over 3.5 s, the check recovery pauses no node in the runs that time it,
 //     at full speed, or while an anomaly shrinks that came before that check. If these pauses take
-//     longer than a usual recovery in over a third of the runs, one in 16 has them (pauses.go).
+//     longer than a usual recovery in over a third of the runs, one in 16 has them. Until they
+//     have once ended in time, only two runs have them side by side (pauses.go).
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
 //     25 to 150 operations a second. The shortest time-out is eight latencies, and at least 500 ms.
 //   - The times until the first write, a start, and a recovery of all nodes. Later runs wait a

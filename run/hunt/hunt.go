@@ -85,6 +85,7 @@ type hunt struct {
 	noted    []string           // the kinds of notes and errors that it has said
 	reopened map[string]int     // how often a crash has come before each part of an opening
 	failures int                // runs of the search in a row without a verdict
+	pauses   pauseTests
 }
 
 // player runs a scenario once, in a directory that it creates.

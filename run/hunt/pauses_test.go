@@ -59,6 +59,27 @@ func TestHunt_LearnsThatPausesHarm(t *testing.T) {
 	}
 }
 
+// Many runs end together. Only two of them may find out that pauses take minutes.
+func TestHunt_FirstPausesSideBySide(t *testing.T) {
+	h := inMemory(t, "workload: {name: register}", "kill")
+	s, err := h.Parse("seed=1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		h.state = new(State)
+		pause := func() (done func()) { return h.pausing(s, new(reuse)) }
+		first, second := pause(), pause()
+		if first == nil || second == nil || pause() != nil {
+			t.Fatal("not exactly two of the first three runs pause nodes")
+		}
+		first()
+		if pause() == nil || pause() == nil {
+			t.Error("a run pauses no nodes, although that has been quick")
+		}
+	})
+}
+
 // A cluster that dies after its run costs the next one seconds, and counts against the pauses.
 func TestHunt_ReusedClusterHasDied(t *testing.T) {
 	h := inMemory(t, "workload: {name: register, clients: 3, rate: 20/s, duration: 3s}", "kill")
