@@ -18,7 +18,7 @@ func File(dir, node string) string { return filepath.Join(dir, "nodes", node, no
 // Wildcard stands in a kind for all that was masked.
 const Wildcard = "*"
 
-// longest limits a kind, in bytes. The message of a line comes before its details.
+// longest limits a kind, in bytes. The message of a line mostly comes before its details.
 const longest = 160
 
 var (
@@ -28,6 +28,7 @@ var (
 	wildcards = lazy.Regexp(`-?\*(?:[^\pL\pN*]*\*)*`)
 	uuid      = lazy.Regexp(`(?i)\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`)
 	numbered  = lazy.Regexp(`^(\pL{3,})\d+$`)
+	mainField = lazy.Regexp(`"@?(?:level|msg|message|err|error)": ?"(?:[^"\\]|\\.)*"?`)
 	calendar  = strings.Fields("Mon Tue Wed Thu Fri Sat Sun Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec AM PM")
 )
 
@@ -45,6 +46,33 @@ func WithoutColours(text string) string {
 // Kind masks what varies in a line or in the name of a file: "n2 leads in term 7" is of the kind
 // "* leads in term *". It also masks the given names, such as those of nodes.
 func Kind(line string, names ...string) string {
+	kind := masked(line, names)
+	if len(kind) > longest {
+		if gist := Gist(line); gist != line {
+			kind = masked(gist, names)
+		}
+	}
+	if len(kind) > longest {
+		kind = strings.ToValidUTF8(kind[:longest], "") + Wildcard
+	}
+	return strings.TrimSpace(kind)
+}
+
+// Gist returns the level, the message and the error of a line of JSON, each followed by a wildcard.
+// Many loggers sort their fields, so that these come after a dozen that all lines have. It returns
+// other lines as they are.
+func Gist(line string) string {
+	if !strings.HasPrefix(line, "{") || !strings.Contains(line, `msg"`) && !strings.Contains(line, `message"`) {
+		return line
+	}
+	fields := mainField().FindAllString(line, -1)
+	if fields == nil {
+		return line
+	}
+	return strings.Join(fields, Wildcard) + Wildcard
+}
+
+func masked(line string, names []string) string {
 	line = line[:min(len(line), 4*longest)]
 	if strings.Count(line, "-") >= 4 { // some of its groups may have only letters
 		line = uuid().ReplaceAllString(line, Wildcard)
@@ -58,11 +86,7 @@ func Kind(line string, names ...string) string {
 		}
 		return r
 	}, line)
-	kind := wildcards().ReplaceAllString(word().ReplaceAllStringFunc(line, mask), Wildcard)
-	if len(kind) > longest {
-		kind = strings.ToValidUTF8(kind[:longest], "") + Wildcard
-	}
-	return strings.TrimSpace(kind)
+	return wildcards().ReplaceAllString(word().ReplaceAllStringFunc(line, mask), Wildcard)
 }
 
 // withoutName masks a name wherever it is not part of a longer word.

@@ -36,14 +36,14 @@ func LastWords(r *checker.Result) (all []string) {
 const in = "@"
 
 // crashReasons returns the beginning of each node's last words, without numbers, paths and values.
-// It keeps the code of an error. Lines that name no cause may be chance, and are returned apart.
+// It keeps the code and the root of an error. Lines that name no cause may be chance, and are
+// returned apart.
 func crashReasons(lastWords []string) (reasons, chance []string) {
-	const enough = 12
 	for _, line := range lastWords {
 		line, standsOut := strings.CutSuffix(line, logline.Unshared)
 		_, first, _ := strings.Cut(line, logline.After)
 		line, _, _ = strings.Cut(line, "; ")
-		line, function := logline.CutPlace(line)
+		line, function := logline.CutPlace(logline.Gist(line))
 		words := wordsOf(line)
 		if logline.NamesFunction(line) {
 			reasons = append(reasons, line)
@@ -52,18 +52,34 @@ func crashReasons(lastWords []string) (reasons, chance []string) {
 		} else if words = words[:min(len(words), enough)]; !logline.Complains(line) && !standsOut {
 			chance = append(chance, strings.Join(words, " "))
 		} else {
+			root := wordsOf(rootOf(line))
+			words = append(words, root[:min(len(root), enough/3)]...)
 			if code := errorCode().FindStringSubmatch(line); code != nil {
 				words = append(words, code[1])
 			}
 			if function != "" {
 				words = append(words, in+function)
-			} else if cause := wordsOf(first); cause != nil {
+			} else if cause := wordsOf(logline.Gist(first)); cause != nil {
 				words = append(words, in+strings.Join(cause[:min(len(cause), enough)], " "))
 			}
 			reasons = append(reasons, strings.Join(words, " "))
 		}
 	}
 	return reasons, chance
+}
+
+// enough is how many words set a line apart from the others of its program.
+const enough = 12
+
+// rootOf returns the innermost error of a long line such as "start: open the store: read the log:
+// wrong checksum". All causes may share the words before it. It is empty if they are few.
+func rootOf(line string) string {
+	i := strings.LastIndex(line, ": ")
+	if i < 0 || len(wordsOf(line)) <= enough {
+		return ""
+	}
+	root, _, _ := strings.Cut(line[i+len(": "):], `"`)
+	return root
 }
 
 func wordsOf(line string) []string {
@@ -130,13 +146,18 @@ func errorPattern(words string) (pattern string) {
 	if logline.NamesFunction(line) {
 		return regexp.QuoteMeta(line) + end
 	}
-	line, function := logline.CutPlace(line)
+	line, function := logline.CutPlace(logline.Gist(line))
+	root := logline.Pattern(kindOf(rootOf(line)))
 	if code := errorCode().FindStringSubmatchIndex(line); code != nil {
 		pattern = logline.Pattern(kindOf(line[:code[0]])) + ".*" + regexp.QuoteMeta(line[code[0]:code[3]]) + `\b.*`
 		line = line[code[3]:]
 	}
 	kind := kindOf(line)
-	switch pattern += logline.Pattern(kind); {
+	pattern += logline.Pattern(kind)
+	if longer := pattern + ".*" + root; root != "" && regexp.MustCompile(longer).MatchString(words) {
+		pattern = longer // the kind of a long line has only its beginning
+	}
+	switch {
 	case function != "":
 		return pattern + ".* " + regexp.QuoteMeta(function) + end
 	case strings.HasSuffix(kind, logline.Wildcard):

@@ -153,6 +153,28 @@ func TestLastWords_EarlierError(t *testing.T) {
 }
 
 // A pattern allows the exits that a finding explains, and no others.
+// asJSON returns an error as a logger writes it that sorts its fields.
+func asJSON(message string) string {
+	return `{"action":"startup","build_git_commit":"","build_go_version":"go1.27","build_image_tag":"",` +
+		`"build_server_version":"1.38","host_name":"","level":"fatal","msg":"` + message + `","time":"06:49"}`
+}
+
+// wrapped is the beginning of many errors.
+const wrapped = "cannot start the server: open the store of the metadata: initialize the log of the replicas: " +
+	"restore the last snapshot from the folder: read the header of the first segment: "
+
+func TestSameCrash_LongBeginnings(t *testing.T) {
+	errors := []string{asJSON("cannot open"), asJSON("cannot listen"), wrapped + "wrong checksum",
+		wrapped + "unexpected EOF", asJSON(wrapped + "wrong term"), asJSON(wrapped + "no snapshot")}
+	for _, a := range errors {
+		for _, b := range errors {
+			if same, sure := SameCrash([]string{a}, []string{b}); same != (a == b) || !sure {
+				t.Errorf("same: %v, sure: %v:\n%s\n%s", same, sure, a, b)
+			}
+		}
+	}
+}
+
 func TestErrorPatterns(t *testing.T) {
 	const null = "panic: runtime error: invalid memory address or nil pointer dereference"
 	crashes := [][2]string{
@@ -168,6 +190,12 @@ func TestErrorPatterns(t *testing.T) {
 		{"fatal: no peer has the entry", "fatal: no peer has the entry"},
 		{"ERROR cannot start 1; after: ERROR a gap at 7", "ERROR cannot start 2; after: ERROR a gap at 9"},
 		{"ERROR cannot start 1; after: ERROR the lock is held", "ERROR cannot start 1; after: ERROR the lock is held"},
+		{asJSON("cannot open 1"), asJSON("cannot open 2")},
+		{asJSON("cannot listen"), asJSON("cannot listen")},
+		{wrapped + "wrong checksum at 5", wrapped + "wrong checksum at 77"},
+		{wrapped + "unexpected EOF", wrapped + "unexpected EOF"},
+		{asJSON(wrapped + "wrong term"), asJSON(wrapped + "wrong term")},
+		{asJSON(wrapped + "no snapshot"), asJSON(wrapped + "no snapshot")},
 		{null + ", in kv.(*Client).Set", null + ", in kv.(*Client).Set"},
 		{null + ", in kv.(*Client).SetAll", null + ", in kv.(*Client).SetAll"},
 		{logline.Segfault + " in log_get", logline.Segfault + " in log_get"},
