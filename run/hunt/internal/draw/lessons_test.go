@@ -42,6 +42,22 @@ func TestLessons_LongestOutage(t *testing.T) {
 	}
 }
 
+// To empty twenty queues took minutes on a broker whose consumers wait for messages.
+func TestDraw_FewQueues(t *testing.T) {
+	s := surveyed(t, `
+name: broker
+cluster: {binary: /bin/true, ports: [client]}
+client: {exec: /bin/true, workloads: [broker]}
+`)
+	most := 0
+	for n := 1; n <= 30; n++ {
+		most = max(most, byRecipe(t, s, "kills", Lessons{Ease: n % 2}, n).Workload.Keys)
+	}
+	if most != 3 {
+		t.Errorf("runs have up to %d queues, want 3", most)
+	}
+}
+
 func TestLessons_DefaultWorkloadFails(t *testing.T) {
 	s := surveyed(t, store)
 	for n := 1; n <= 30; n++ {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"schism/clients/exec"
+	"schism/workload"
 )
 
 // Pace is what runs have shown about the speed of the system. The load and the time-outs of the
@@ -88,6 +89,9 @@ func drawRate(random *rand.Rand, d *draft) string {
 // drawKeys chooses enough keys for a cas to succeed: no other write may come before it.
 func drawKeys(random *rand.Rand, d *draft) string {
 	keys := pick(random, 1, 3, 20)
+	if kind, _ := workload.Find(d.base.Workload.Name); kind.Drains {
+		return fmt.Sprint(min(keys, 3)) // a run empties one queue after the other, and each node may wait for messages
+	}
 	if d.lessons.Ease > 0 {
 		keys = max(keys, 3<<d.lessons.Ease)
 	}
