@@ -58,18 +58,18 @@ func Kind(line string, names ...string) string {
 	return strings.TrimSpace(kind)
 }
 
-// Gist returns the level, the message and the error of a line of JSON, each followed by a wildcard.
-// Many loggers sort their fields, so that these come after a dozen that all lines have. It returns
-// other lines as they are.
+// Gist puts wildcards in place of the fields before the level, the message and the error of a line
+// of JSON. Many loggers sort their fields, so that these come after a dozen that all lines have. It
+// returns other lines as they are.
 func Gist(line string) string {
 	if !strings.HasPrefix(line, "{") || !strings.Contains(line, `msg"`) && !strings.Contains(line, `message"`) {
 		return line
 	}
-	fields := mainField().FindAllString(line, -1)
-	if fields == nil {
-		return line
+	gist, end := "", 0
+	for _, at := range mainField().FindAllStringIndex(line, -1) {
+		gist, end = gist+Wildcard+line[at[0]:at[1]], at[1]
 	}
-	return strings.Join(fields, Wildcard) + Wildcard
+	return gist + line[end:]
 }
 
 func masked(line string, names []string) string {

@@ -18,8 +18,8 @@ func TestKind(t *testing.T) {
 			"Mon Jan  2 15:04:05.123 INFO: deadbeefcafe became leader"},
 		`{"ts":"*","msg":"peers","all":["*"]}`: {`{"ts":"2026-01-02T15:04:05Z","msg":"peers","all":["10.0.0.1:7000"]}`,
 			`{"ts":"1.5e9","msg":"peers","all":["10.0.0.1:7000","10.0.0.2:7000"]}`},
-		`"error":"no \"*\" here"*"level":"warn"*"msg":"* is away"*`: {
-			`{"build":"` + strings.Repeat("long ", 200) + `","error":"no \"7\" here","level":"warn","msg":"n2 is away"}`,
+		`*"error":"no \"*\" here"*"level":"warn"*"msg":"* is away","n":*}`: {
+			`{"a":"` + strings.Repeat("long ", 200) + `","error":"no \"7\" here","level":"warn","msg":"n2 is away","n":2}`,
 			`{"error":"no \"8\" here","host":"` + strings.Repeat("long ", 30) + `","level":"warn","msg":"n3 is away","n":1}`},
 		"sent MsgAppResp to * (segment*)": {"sent MsgAppResp to xKjWqPzb (segment12)",
 			"\x1b[31msent\x1b[0m MsgAppResp to 0x1f (segment9)\r\n"},

@@ -165,7 +165,8 @@ const wrapped = "cannot start the server: open the store of the metadata: initia
 
 func TestSameCrash_LongBeginnings(t *testing.T) {
 	errors := []string{asJSON("cannot open"), asJSON("cannot listen"), wrapped + "wrong checksum",
-		wrapped + "unexpected EOF", asJSON(wrapped + "wrong term"), asJSON(wrapped + "no snapshot")}
+		wrapped + "unexpected EOF", asJSON(wrapped + "wrong term"), asJSON(wrapped + "no snapshot"),
+		`{"level":"fatal","msg":"giving up","why":"a gap"}`, `{"level":"fatal","msg":"giving up","why":"a lock"}`}
 	for _, a := range errors {
 		for _, b := range errors {
 			if same, sure := SameCrash([]string{a}, []string{b}); same != (a == b) || !sure {
