@@ -28,8 +28,8 @@ func GuessLeaders(e *Env, writers func() []string) Leadership {
 }
 
 // AskOrGuess returns the Leadership of a system that does not always say who leads: its status may
-// fail or hang as soon as one node is away. It guesses as GuessLeaders does, but only if writes have
-// succeeded for the time patience, and the nodes still name no leader.
+// fail or hang as soon as one node is away. It guesses as GuessLeaders does, but only if the nodes
+// still name no leader after writes have succeeded for as long as patience.
 func AskOrGuess(nodes Leadership, patience time.Duration, e *Env, writers func() []string) Leadership {
 	return &guess{env: e, writers: writers, turn: semaphore.NewWeighted(1), nodes: nodes, patience: patience}
 }

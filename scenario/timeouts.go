@@ -43,8 +43,8 @@ func (s *Scenario) Slowest() time.Duration {
 	return max(30*time.Second, start, rounds*s.ElectionTimeout(), s.Timeouts.manyFailovers(), s.Timeouts.Slowest)
 }
 
-// manyFailovers returns how long a failover may take if it needs several attempts. A slow one mostly
-// waits until a lease ends, and that does not happen ten times in a row.
+// manyFailovers returns how long a failover may take if it needs several attempts. A slow one
+// mostly waits until a lease ends, and that does not happen ten times in a row.
 func (t Timeouts) manyFailovers() time.Duration { return min(10*t.Failover, 3*t.Failover+time.Minute) }
 
 // longestOutage returns for how long a healthy majority may serve no write; 0: there is no limit.

@@ -14,8 +14,8 @@ import (
 // checkPauses stands for that test in experience.Used and InVain.
 const checkPauses = "the pauses of the check recovery"
 
-// pauseTests is what this start of the hunt knows about those tests. Many runs may come to their end
-// before the first test counts as in vain, and each would then wait for minutes.
+// pauseTests is what this start of the hunt knows about those tests. Many runs may end before the
+// first test counts as in vain, and each would then wait for minutes.
 type pauseTests struct {
 	underway int
 	quick    bool // one has ended in time
