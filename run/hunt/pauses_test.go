@@ -74,7 +74,7 @@ func TestHunt_FirstPausesSideBySide(t *testing.T) {
 			t.Fatal("not exactly two of the first three runs pause nodes")
 		}
 		first()
-		if pause() == nil || pause() == nil {
+		if third, fourth := pause(), pause(); third == nil || fourth == nil {
 			t.Error("a run pauses no nodes, although that has been quick")
 		}
 	})
