@@ -36,7 +36,7 @@ func Counter(l checker.Limits) checker.Checker {
 		},
 		decide:     decideCounter,
 		refute:     refuteCounter,
-		helps:      func(_, other *op) bool { return other.kind == counterRead },
+		helps:      func(_ any, _, other *op) bool { return other.kind == counterRead },
 		passed:     func(k *key, state any, read *op) bool { return k.sums.down == 0 && state.(int64) > read.n },
 		checkFinal: checkEndOfCounter,
 		start:      func(*key) any { return int64(0) },

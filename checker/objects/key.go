@@ -49,7 +49,8 @@ type key struct {
 	fails []op             // changing operations that failed
 	sums  sums             // for a counter: of all adds that may have happened
 
-	registers map[string]int32 // for a group: the name of a register → its number, to encode it only once
+	registers map[string]int32   // for a group: the name of a register → its number, to encode it only once
+	lives     map[int32]*rowLife // for a table, once refuteTable has run: by row
 }
 
 func byKey(h *history.History) []*key {

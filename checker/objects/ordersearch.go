@@ -61,6 +61,7 @@ type attempt struct {
 const (
 	// A price is the number of returns that the search goes back before it uses an unanswered change.
 	// It is lower if the object says which changes help, because fewer are then used in vain.
+	// There is none if it also says which do harm.
 	highPrice, lowPrice = 12, 4
 	// widest limits the attempts that go on from one place.
 	widest = 4096
@@ -71,7 +72,9 @@ const (
 // newOrderSearch returns a search that gives up at once if more than 64 operations are open.
 func newOrderSearch(k *key, ops []op, memory int) *orderSearch {
 	s := &orderSearch{key: k, ops: ops, memory: memory, width: 1, price: highPrice}
-	if k.object.helps != nil {
+	if k.object.spoils != nil {
+		s.price = 0
+	} else if k.object.helps != nil {
 		s.price = lowPrice
 	}
 	var open []openOp
@@ -132,7 +135,7 @@ func (s *orderSearch) Continue(one *search.Problem, until time.Time) (hopeful bo
 		case !ended:
 			return true
 		case p.complete: // the answers of the other open operations were used too
-			one.Verdict, one.Bad = checker.Invalid, s.calledBy(open[len(open)-1].ret)
+			one.Verdict, one.Bad = checker.Invalid, s.calledBy(max(open[len(open)-1].ret, p.foreseen))
 			return true
 		}
 	}
@@ -154,6 +157,7 @@ type pass struct {
 	seen     map[place][][]int32 // what the attempts at a place have used
 	complete bool                // no attempt was dropped
 	farthest int                 // number of returns that an attempt has passed
+	foreseen int64               // the latest return of a read that has ruled out a change
 	size     int                 // bytes
 }
 
@@ -238,7 +242,7 @@ func (p *pass) follow(a attempt) {
 		p.wait(attempt{place: a.place, used: a.used, cost: a.cost + p.price, spends: true})
 	}
 	for _, o := range slices.Backward(moves) { // the last attempt is the next one
-		if next, ok := p.key.object.step(p.key, a.state, o.op); ok {
+		if next, ok := p.key.object.step(p.key, a.state, o.op); ok && (next == a.state || !p.tooEarly(a.place, o.op)) {
 			p.reach(attempt{place: place{a.next, a.done | o.bit, next}, used: a.used, cost: a.cost})
 		}
 	}
@@ -248,8 +252,29 @@ func (p *pass) follow(a attempt) {
 func (p *pass) useful(at place, o *op) bool {
 	helps := p.key.object.helps
 	return helps == nil || !o.changes || slices.ContainsFunc(p.returns[at.next], func(waiting openOp) bool {
-		return at.done&waiting.bit == 0 && helps(o, waiting.op)
+		return at.done&waiting.bit == 0 && helps(at.state, o, waiting.op)
 	})
+}
+
+// tooEarly reports whether a change would spoil a read that has yet to take effect. The search
+// would notice that only at the return of the read, and then try all orders of what came between.
+func (p *pass) tooEarly(at place, change *op) bool {
+	spoils, open := p.key.object.spoils, p.returns[at.next]
+	if spoils == nil {
+		return false
+	}
+	spoilt := func(o *op) (is bool) {
+		if is = !o.changes && spoils(p.key, change, o); is {
+			p.foreseen = max(p.foreseen, o.ret)
+		}
+		return is
+	}
+	for i := p.calledBy(open[0].ret); i < len(p.ops) && p.ops[i].call < change.ret; i++ {
+		if spoilt(&p.ops[i]) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(open, func(o openOp) bool { return at.done&o.bit == 0 && spoilt(o.op) })
 }
 
 // spend lets one unanswered change take effect.
@@ -259,7 +284,7 @@ func (p *pass) spend(a attempt) {
 		if n == len(all) || all[n].call > p.returns[a.next][0].ret || !p.useful(a.place, all[n]) {
 			continue
 		}
-		if next, ok := p.key.object.step(p.key, a.state, all[n]); ok && next != a.state {
+		if next, ok := p.key.object.step(p.key, a.state, all[n]); ok && next != a.state && !p.tooEarly(a.place, all[n]) {
 			used := slices.Clone(a.used)
 			used[kind]++
 			before := p.size

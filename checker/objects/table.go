@@ -28,7 +28,7 @@ const (
 func Table(l checker.Limits) checker.Checker {
 	return Checker{Limits: l, object: object{
 		noun: "table", split: withoutUnseenInserts, parse: parseTable, refute: refuteTable, explain: withShownChanges,
-		helps: helpsTable, start: func(*key) any { return "" }, step: stepTable,
+		helps: helpsTable, spoils: spoilsTable, start: func(*key) any { return "" }, step: stepTable,
 		showState: func(_ *key, state any) string { return fmt.Sprint(unpack(state.(string))) },
 		describe: func(k *key, o *op) string {
 			s := k.source(o)
@@ -41,11 +41,31 @@ func Table(l checker.Limits) checker.Checker {
 	}}
 }
 
-func helpsTable(change, other *op) bool {
+// helpsTable lets the search correct the rows of a scan from the lowest one up. Changes of
+// different rows commute, so one order of them is enough, where n open ones have 2ⁿ subsets.
+func helpsTable(state any, change, other *op) bool {
 	if other.changes {
-		return other.value == change.value
+		return other.value == change.value && other.kind != change.kind
+	} else if !other.covers(change.value) {
+		return false
 	}
-	return other.covers(change.value) && other.shows(change.value) == (change.kind == tableInsert)
+	rows := other.among(unpack(state.(string)))
+	held, isHeld := slices.BinarySearch(rows, change.value)
+	shown, isShown := slices.BinarySearch(other.list, change.value)
+	return isHeld != isShown && slices.Equal(rows[:held], other.list[:shown])
+}
+
+// spoilsTable reports whether a change gives its row another state than a scan has seen, and no
+// other change can bring that state back in time.
+func spoilsTable(k *key, change, scan *op) bool {
+	switch l := k.lives[change.value]; {
+	case l == nil || !scan.covers(change.value):
+		return false
+	case change.kind == tableDelete:
+		return len(l.inserts) == 1 && scan.shows(change.value)
+	default:
+		return !scan.shows(change.value) && !l.deletedBy(scan.ret)
+	}
 }
 
 // withShownChanges adds to a proof the changes that its scans show, and that began after one of its
@@ -60,7 +80,8 @@ func withShownChanges(k *key, f *finding, focus *op, ats []int32) bool {
 		change := &k.ops[i]
 		shows := func(at int32) bool {
 			scan := &k.ops[at]
-			return !scan.changes && change.call < scan.ret && helpsTable(change, scan)
+			return !scan.changes && change.call < scan.ret && scan.covers(change.value) &&
+				scan.shows(change.value) == (change.kind == tableInsert)
 		}
 		if change.changes && change.call > first && !slices.Contains(ats, int32(i)) && slices.ContainsFunc(ats, shows) {
 			all, f.Ops = append(all, int32(i)), append(f.Ops, k.source(change))
@@ -80,6 +101,16 @@ func showRows(rows []int32) string {
 }
 
 func (o *op) covers(row int32) bool { return o.value <= row && int64(row) <= o.n }
+
+// among returns the part of some sorted rows that a scan covers.
+func (o *op) among(rows []int32) []int32 {
+	first, _ := slices.BinarySearch(rows, o.value)
+	end := first
+	for end < len(rows) && o.covers(rows[end]) {
+		end++
+	}
+	return rows[first:end]
+}
 
 func (o *op) shows(row int32) bool {
 	_, there := slices.BinarySearch(o.list, row)
@@ -151,11 +182,7 @@ func stepTable(_ *key, state any, o *op) (any, bool) {
 	at, there := slices.BinarySearch(rows, o.value)
 	switch {
 	case o.kind == tableScan:
-		end := at
-		for end < len(rows) && o.covers(rows[end]) {
-			end++
-		}
-		return state, slices.Equal(rows[at:end], o.list)
+		return state, slices.Equal(o.among(rows), o.list)
 	case o.kind == tableInsert && !there:
 		return pack(slices.Insert(rows, at, o.value)), true
 	case o.kind == tableDelete && there:
@@ -170,11 +197,15 @@ type rowLife struct {
 	shown            *op // the scan that began last of those that show it
 }
 
+// deletedBy reports whether a delete of the row has begun before an event.
+func (l *rowLife) deletedBy(event int64) bool { return len(l.deletes) > 0 && l.deletes[0].call < event }
+
 // refuteTable finds the scans that a single row proves wrong, and names them. The search finds
 // those that mix rows of different moments.
 func refuteTable(ctx context.Context, k *key) []*finding {
 	var found engine.Findings
 	lives := make(map[int32]*rowLife)
+	k.lives = lives
 	for i := range k.ops {
 		o := &k.ops[i]
 		if o.changes && lives[o.value] == nil {
@@ -224,7 +255,7 @@ func checkShownRow(k *key, scan *op, row int32, l *rowLife, found *engine.Findin
 }
 
 func checkMissingRow(k *key, scan *op, l *rowLife, found *engine.Findings) {
-	if len(l.inserts) == 0 || l.inserts[0].ret > scan.call || len(l.deletes) > 0 && l.deletes[0].call < scan.ret {
+	if len(l.inserts) == 0 || l.inserts[0].ret > scan.call || l.deletedBy(scan.ret) {
 		return
 	}
 	s, insert, name := k.source(scan), k.source(l.inserts[0]), checker.StaleRead

@@ -21,7 +21,7 @@ func UnorderedQueue(l checker.Limits) checker.Checker {
 	c.object.decideMore = decideByChoice(false)
 	c.object.start = func(*key) any { return pack([]int32{0}) }
 	c.object.step = stepUnordered
-	c.object.helps = func(change, other *op) bool {
+	c.object.helps = func(_ any, change, other *op) bool {
 		if change.kind == queueEnqueue {
 			return other.kind == queueDequeue && other.value == change.value
 		}
