@@ -163,7 +163,7 @@ func (r *round) question(ctx context.Context, a *Ask, number int) (Question, err
 	if ctx.Err() != nil {
 		return q, errors.New("the run ended before it was sent")
 	}
-	ctx, cancel := context.WithTimeout(ctx, aimBound)
+	ctx, cancel := context.WithTimeout(ctx, r.n.Env.aimBound())
 	defer cancel()
 	pick := r.n.picker(&Step{Ask: a}, r.random(number))
 	chosen, err := pick.Groups(ctx, []Group{{a.At}})

@@ -75,6 +75,8 @@ type Env struct {
 	Startup time.Duration
 	// Election is about how long the system takes to notice that its leader is gone.
 	Election time.Duration
+	// Failover is how long the writes then stop; 0: unknown.
+	Failover time.Duration
 	// Roster knows the members; nil: the Env makes one. Members is needed to change them, and so is
 	// Recorder.
 	Roster  *Roster

@@ -43,12 +43,14 @@ type guess struct {
 
 	turn           *semaphore.Weighted // guards the rest
 	leader, former string
+	silent         bool // the last guess had no traffic to go by
 }
 
 // trafficWindow is long enough to contain a few writes, or a heartbeat of most systems.
 const trafficWindow = 120 * time.Millisecond
 
 // quietWindows is how often the other nodes must be silent before the guess may be a coordinator.
+// After twice as many, the traffic says nothing.
 const quietWindows = 8
 
 func (g *guess) Leader(ctx context.Context) (string, error) {
@@ -136,8 +138,16 @@ func (g *guess) measure(ctx context.Context) (string, error) {
 		if windows++; windows <= quietWindows {
 			able = withoutCoordinators(g.env.Layout, able)
 		}
-		if leader := busiest(g.env.cuts.free(cluster.AllLinks(able)), sent, g.writers()); leader != "" {
+		writers := g.writers()
+		leader := busiest(g.env.cuts.free(cluster.AllLinks(able)), sent, writers)
+		if leader != "" {
+			g.silent = false
 			return leader, nil
+		}
+		// The clients may write to each replica themselves. Then any node is as good as another.
+		if (g.silent || windows > 2*quietWindows) && slices.ContainsFunc(writers, isAble) {
+			writers, g.silent = append([]string{g.leader}, writers...), true
+			return writers[slices.IndexFunc(writers, isAble)], nil
 		}
 	}
 	return "", errors.New(missing)

@@ -22,11 +22,14 @@ import (
 // Limits on the work around a fault. The length of the fault itself counts from the moment it is
 // applied.
 const (
-	aimBound   = 10 * time.Second // to find a leader
 	applyBound = 15 * time.Second
 	undoBound  = 20 * time.Second // to undo the fault; then again, to measure that it is gone
 	gonePoll   = 50 * time.Millisecond
 )
+
+// aimBound limits the wait for a leader. An earlier step may just have ended the last one, and an
+// election may take several rounds.
+func (e *Env) aimBound() time.Duration { return max(10*time.Second, 3*max(e.Election, e.Failover)) }
 
 // Nemesis carries out a schedule.
 type Nemesis struct {
@@ -258,7 +261,7 @@ func (l *life) missed(why error) error {
 }
 
 func (l *life) aim(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, aimBound)
+	ctx, cancel := context.WithTimeout(ctx, l.n.Env.aimBound())
 	defer cancel()
 	pick := l.n.picker(&l.step, l.random)
 	pick.moment, pick.nests = l.moment, l.meanwhile != nil

@@ -54,7 +54,7 @@ func (r *round) noteLeaders(ctx context.Context) {
 		leader = leader || s.Until == Condition{test: changed}
 		region = region || s.Until == Condition{region: true, test: changed}
 	})
-	ctx, cancel := context.WithTimeout(ctx, aimBound)
+	ctx, cancel := context.WithTimeout(ctx, r.n.Env.aimBound())
 	defer cancel()
 	if leader {
 		r.known.leader, _ = r.n.Leaders.Leader(ctx)

@@ -64,7 +64,7 @@ func (r *round) awaitMoment(ctx context.Context, step Step, random *rand.Rand) e
 
 // begin starts a detector at each node of the moment.
 func (w *watch) begin(ctx context.Context, step *Step) error {
-	ctx, cancel := context.WithTimeout(ctx, aimBound)
+	ctx, cancel := context.WithTimeout(ctx, w.n.Env.aimBound())
 	defer cancel()
 	at := w.moment.At
 	if at == nil {

@@ -23,6 +23,7 @@ func (r *run) faultEnv() *nemesis.Env {
 	e.Startup, e.Offers, e.Report = r.bounds.startup, r.s.Offers(), r.journal.incident
 	r.health.Serve(e)
 	e.Roster, e.Members, e.Election = r.roster, r.s.Membership(), cmp.Or(r.s.ElectionTimeout(), time.Second)
+	e.Failover = r.s.Timeouts.Failover
 	if r.demandsRecovery() {
 		e.Patience = r.health.Patience
 	}

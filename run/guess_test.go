@@ -1,16 +1,24 @@
 package run
 
 import (
+	"context"
 	"os"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"schism/checker"
 	"schism/cluster"
 	"schism/history"
 	"schism/run/internal/memory"
 )
+
+type withoutTraffic struct{ *memory.Cluster }
+
+func (withoutTraffic) Traffic(context.Context, time.Duration) (map[cluster.Link]uint64, error) {
+	return nil, nil
+}
 
 func TestRun_GuessLeader(t *testing.T) {
 	set := []string{"cluster.system=plain-memory", "cluster.nodes=3", "cluster.guess-leader=true",
@@ -68,6 +76,14 @@ func TestRun_GuessLeader(t *testing.T) {
 			t.Errorf("%v after faults of %v: %v", r.Verdict, struck(h), r.Why)
 		}
 	})
+	virtually(t, "the nodes do not talk to each other", func(t *testing.T) {
+		o := inMemory(t)
+		changeCluster(&o, func(c *memory.Cluster, _ cluster.Spec) cluster.Cluster { return withoutTraffic{c} })
+		outcome, h := mustRun(t.Context(), t, cutLeader(t, set...), o)
+		if r, nodes := outcome.Result, struck(h); r.Verdict != checker.Valid || len(nodes) != 3 || nodes[0] == nodes[1] {
+			t.Errorf("%v after faults of %v: %v", r.Verdict, nodes, r.Why)
+		}
+	})
 	virtually(t, "no failover", func(t *testing.T) {
 		s := cutLeader(t, append(set, "cluster.options.defects=[no-failover]")...)
 		outcome, _ := mustRun(t.Context(), t, s, inMemory(t))
@@ -79,4 +95,17 @@ func TestRun_GuessLeader(t *testing.T) {
 		outcome, _ := mustRun(t.Context(), t, cutLeader(t, set...), o)
 		wantVerdict(t, outcome.Result, checker.Vacuous, "does not measure traffic")
 	})
+}
+
+// A system with slow elections has no leader for long, and the fault must still strike.
+func TestRun_WaitsForLeader(t *testing.T) {
+	for failover, want := range map[string]checker.Verdict{"1s": checker.Vacuous, "6s": checker.Valid} {
+		virtually(t, failover, func(t *testing.T) {
+			s := cutLeader(t, "timeouts.failover="+failover, "workload.duration=30s",
+				"nemesis=[{at: 1s, kill: all, for: 15s}, {at: 3s, pause: leader, for: 1s}]")
+			if outcome, _ := mustRun(t.Context(), t, s, inMemory(t)); outcome.Result.Verdict != want {
+				t.Errorf("%v, want %v: %v", outcome.Result.Verdict, want, outcome.Result.Why)
+			}
+		})
+	}
 }
