@@ -43,9 +43,12 @@ func (s *Scenario) Slowest() time.Duration {
 	return max(30*time.Second, start, rounds*s.ElectionTimeout(), s.Timeouts.manyFailovers(), s.Timeouts.Slowest)
 }
 
-// manyFailovers returns how long a failover may take if it needs several attempts. A slow one
-// mostly waits until a lease ends, and that does not happen ten times in a row.
-func (t Timeouts) manyFailovers() time.Duration { return min(10*t.Failover, 3*t.Failover+time.Minute) }
+// manyFailovers returns how long a failover may take if it needs several attempts. Elections
+// with a time-out of 10 s may need all ten. A much slower failover waits until a lease ends, and
+// that does not happen ten times in a row.
+func (t Timeouts) manyFailovers() time.Duration {
+	return min(10*t.Failover, 3*t.Failover+2*time.Minute)
+}
 
 // longestOutage returns for how long a healthy majority may serve no write; 0: there is no limit.
 func (s *Scenario) longestOutage() time.Duration {

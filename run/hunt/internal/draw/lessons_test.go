@@ -30,9 +30,11 @@ func TestLessons_Failover(t *testing.T) {
 func TestLessons_LongestOutage(t *testing.T) {
 	s := surveyed(t, store)
 	for name, c := range map[string]struct{ startup, failover, want time.Duration }{
-		"ten failovers":      {time.Second, 5 * time.Second, 50 * time.Second},
-		"three and a minute": {time.Second, 30 * time.Second, 150 * time.Second},
-		"two slow starts":    {time.Minute, time.Second, 150 * time.Second},
+		"ten failovers":         {time.Second, 5 * time.Second, 50 * time.Second},
+		"ten slow elections":    {time.Second, 15 * time.Second, 150 * time.Second},
+		"three and two minutes": {time.Second, 30 * time.Second, 210 * time.Second},
+		"two slow starts":       {time.Minute, time.Second, 150 * time.Second},
+		"two very slow starts":  {2 * time.Minute, time.Second, 270 * time.Second},
 	} {
 		l := Lessons{Startup: c.startup, Leader: Leadership{Known: true, Leads: true, Failover: c.failover}}
 		run := byRecipe(t, s, "kills", l, 1)
