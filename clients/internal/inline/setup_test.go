@@ -166,6 +166,20 @@ func TestCheckup_Election(t *testing.T) {
 	}
 }
 
+// A read cannot be wrong about writes that were refused.
+func TestCheckup_RefusedWrites(t *testing.T) {
+	d, err := describe(`{read: {send: "GET {{.Key}}", absent: NONE}, append: {send: "ADD {{.Key}} {{.Value}}", ok: DONE}}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.Model = history.ModelAppend
+	node := first(serveLines(t, func(_ string, conn net.Conn) bool { fmt.Fprintln(conn, "NONE"); return true }))
+	c := d.compile(nil).checkup(time.Minute, time.Minute).At(t.Context(), node, 0)
+	if c.Wrong != 1 || strings.Contains(c.Transcript, "wrong value") {
+		t.Errorf("%d mistakes, want only that of the first append:\n%s", c.Wrong, c.Transcript)
+	}
+}
+
 // One node must serve. Another may refuse, but must not give wrong results or drop writes.
 func TestCheckup_OtherNodes(t *testing.T) {
 	const text = `{read: {send: "GET {{.Key}}", absent: ""}, write: {send: "PUT {{.Key}} {{.Value}}", ok: /DONE/}, fail: NO}`

@@ -102,7 +102,7 @@ func trials(kind workload.Kind, queue string, now time.Time) []Trial {
 			{Op: op(history.Read, nil), Fresh: true, shows: history.IsNil, why: unwritten},
 			{Op: op(history.Write, value(0))},
 			{Op: op(history.Write, value(1))},
-			{Op: op(history.Read, nil), shows: is(value(1)), why: justNow("written", value(1))},
+			{Op: op(history.Read, nil), Then: true, shows: is(value(1)), why: justNow("written", value(1))},
 		}
 		if kind.Mix[history.CAS] == 0 {
 			return all
@@ -123,16 +123,17 @@ func trials(kind workload.Kind, queue string, now time.Time) []Trial {
 		return []Trial{
 			{Op: op(history.Read, nil), Fresh: true, shows: history.IsNil, why: unwritten},
 			{Op: op(history.Append, value(0))},
-			{Op: op(history.Append, second)},
-			{Op: op(history.Read, nil), shows: has(value(0), second), why: appended},
+			{Op: op(history.Append, second), Then: true},
+			{Op: op(history.Read, nil), Then: true, shows: has(value(0), second), why: appended},
 		}
 	case history.ModelCounter:
 		none := func(v history.Value) bool { return history.IsNil(v) || string(v) == "0" }
 		return []Trial{
 			{Op: op(history.Read, nil), Fresh: true, shows: none, why: unwritten + " or 0"},
 			{Op: op(history.Add, history.Int(1))},
-			{Op: op(history.Add, history.Int(1))},
-			{Op: op(history.Read, nil), shows: is(history.Int(2)), why: "1 was added twice just now, and nothing before"},
+			{Op: op(history.Add, history.Int(1)), Then: true},
+			{Op: op(history.Read, nil), Then: true, shows: is(history.Int(2)),
+				why: "1 was added twice just now, and nothing before"},
 		}
 	case history.ModelQueue, history.ModelBroker:
 		return []Trial{
@@ -153,9 +154,10 @@ func trials(kind workload.Kind, queue string, now time.Time) []Trial {
 		return []Trial{
 			{Op: op(history.Delete, nil), Fresh: true, why: "a delete of a key without a value succeeds too"},
 			{Op: op(history.Write, value(0))},
-			{Op: op(history.Read, nil), shows: is(value(0)), why: justNow("written", value(0))},
+			{Op: op(history.Read, nil), Then: true, shows: is(value(0)), why: justNow("written", value(0))},
 			{Op: op(history.Delete, nil)},
-			{Op: op(history.Read, nil), shows: history.IsNil, why: key + " was deleted just now, so its value is null"},
+			{Op: op(history.Read, nil), Then: true, shows: history.IsNil,
+				why: key + " was deleted just now, so its value is null"},
 		}
 	case history.ModelScan:
 		row := func(f string, n int64) Trial { return Trial{Op: op(f, history.Int(n))} }
