@@ -87,6 +87,9 @@ func (c *ClusterSpec) decodeDescribed(n *yaml.Node, system commands.Described, d
 	}
 	d.Value(n, system)
 	d.Value(&requests, &c.questions)
+	if setup := c.questions.Setup; setup != nil {
+		setup.Serving = names(c.clientsAt)
+	}
 	return commands.GiveWith(system, c.questions)
 }
 

@@ -74,12 +74,16 @@ func (s Setup) Run() func(context.Context, cluster.Node) error {
 	})
 }
 
-// setupRequest is Setup.Run for a request. One that is about a node goes to the first node.
+// setupRequest is Setup.Run for a request. One that is about a node goes to the first node. Any
+// other for several nodes leaves out those that lack its port.
 func (a *able) setupRequest() func(context.Context, cluster.Node) error {
-	request := &a.asks.Setup.Question
-	return Setup{At: a.asks.Setup.At}.once(func(ctx context.Context, n cluster.Node, v cluster.View) error {
+	setup := a.asks.Setup
+	request, several := &setup.Question, setup.At == atAll || setup.At == atOthers
+	return Setup{At: setup.At}.once(func(ctx context.Context, n cluster.Node, v cluster.View) error {
 		if request.NamesMember() {
 			n.Name = v.Founders()[0]
+		} else if several && request.Port == "" && len(setup.Serving) > 0 && !slices.Contains(setup.Serving, n.Name) {
+			return nil
 		}
 		if _, err := act(ctx, n, inline.Action{Question: request}, v.Node, ""); err != nil {
 			return fmt.Errorf("the setup request to %s did not succeed: %w", n.Name, err)

@@ -18,6 +18,7 @@ func TestSetup_Request(t *testing.T) {
 	for setup, want := range map[string][]string{
 		"{http: 'POST /{{.Node}}'}":                              {"/n1", "/n1"},
 		"{http: 'POST /{{.Node}}', at: all}":                     {"/n1", "/n2", "/n1"},
+		"{http: 'POST /{{.Node}}', at: all} # n1 alone serves":   {"/n1", "/n1"},
 		"{http: 'POST /{{.Node}}/{{.Member.Name}}', at: others}": {"/n1/n2", "/n1/n2"},
 	} {
 		requests := make(chan string, 10)
@@ -30,6 +31,9 @@ func TestSetup_Request(t *testing.T) {
 		var q inline.Questions
 		if err := strictyaml.Decode("test", []byte("setup: "+setup), &q).Err(); err != nil {
 			t.Fatal(err)
+		}
+		if strings.HasSuffix(setup, "serves") {
+			q.Setup.Serving = []string{"n1"}
 		}
 		ready, nodes := GiveWith(ordered{}, q).Program("").Ready, operated{address: server.Listener.Addr().String()}
 		var errs, got []string

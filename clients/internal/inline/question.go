@@ -62,6 +62,8 @@ type Settled struct {
 type Setup struct {
 	Question `yaml:",inline"`
 	At       string `yaml:"at,omitempty"` // as for a command
+	// Serving are the nodes that open the client port; none: all do.
+	Serving []string `yaml:"-"`
 }
 
 // all returns the questions that the scenario has.
