@@ -41,8 +41,9 @@ type Healther interface {
 // attemptTime bounds one connection or request: a node may accept it too early and never answer.
 const attemptTime = 5 * time.Second
 
-// longestPoll is the longest pause between two attempts. The first ones are shorter.
-const longestPoll = 100 * time.Millisecond
+// longestPoll returns the longest pause between two attempts after some time of waiting. A command
+// that fails for minutes would otherwise keep a processor busy.
+func longestPoll(waited time.Duration) time.Duration { return max(100*time.Millisecond, waited/30) }
 
 // AwaitReady is for runtimes. It returns when a node of c meets the readiness check, or ended is
 // closed. The error says what was missing when the time was up.
@@ -52,8 +53,8 @@ func (p Program) AwaitReady(ctx context.Context, c Cluster, node string, ended <
 	defer done()
 	limited, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
-	missing := errors.New("no attempt was completed")
-	for pause := 2 * time.Millisecond; ; pause = min(2*pause, longestPoll) {
+	missing, began := errors.New("no attempt was completed"), time.Now()
+	for pause := 2 * time.Millisecond; ; pause = min(2*pause, longestPoll(time.Since(began))) {
 		pending.Seen(ctx, attempt{time.Now(), missing})
 		err := p.setUp(limited, c, node)
 		if err == nil {
