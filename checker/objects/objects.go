@@ -36,10 +36,10 @@ type object struct {
 	decideMore func(context.Context, checker.Limits, *key) (checker.Verdict, []*finding)
 	// search returns a search that is made for this object, or nil. nil: orderSearch is used.
 	search func([]op) search.Search
-	// helps reports whether a change may be the next step from a state to another operation. It is for
-	// objects in which other changes can just as well come later. passed reports whether no changes can
-	// lead from a state to a read. spoils reports whether a read can never fit once a change has had
-	// an effect. All three only shorten orderSearch, and may be nil.
+	// helps reports whether a change may be the next step from a state to another operation. It is
+	// for objects in which other changes can just as well come later. passed reports whether no
+	// changes can lead from a state to a read. spoils reports whether a read can never fit once a
+	// change has had an effect. All three only shorten orderSearch, and may be nil.
 	helps  func(state any, change, other *op) bool
 	passed func(k *key, state any, read *op) bool
 	spoils func(k *key, change, read *op) bool
