@@ -2,9 +2,11 @@ package hunt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -59,6 +61,36 @@ workload: {name: register, mix: {read: 1, write: 1}, clients: 3, rate: 20/s}
 		}
 		if !slices.Equal(s.Expect.Exits, want) || s.Cluster.Supervise != (want != nil) {
 			t.Errorf("%s allows %q with supervise %v, want %q", f.Name, s.Expect.Exits, s.Cluster.Supervise, want)
+		}
+	}
+}
+
+// A system that crashes at each start has nothing more to show. One that has started may have.
+func TestHunt_NeverStarts(t *testing.T) {
+	for good, early := range map[int32]bool{0: true, 1: false} {
+		h := &hunt{o: options(t, 1), Space: few(t, `
+name: store
+cluster: {runtime: process, system: memory, nodes: 3}
+workload: {name: register, mix: {read: 1, write: 1}, clients: 3, rate: 20/s}
+`, "kill")}
+		var starts atomic.Int32
+		h.play, h.o.Run.Binary = h.playWhole, "unused"
+		h.o.Run.Start = func(ctx context.Context, on cluster.Runtime, spec cluster.Spec) (cluster.Cluster, error) {
+			if starts.Add(1) <= good {
+				return memory.Start(ctx, on, spec)
+			}
+			time.Sleep(2 * time.Second)
+			spec.Report(cluster.Exit{Status: "exit status 2", Words: "panic: no peer"}.Incident("n2"))
+			return nil, errors.New("n2 exited during startup")
+		}
+		state := &State{For: 5 * time.Minute, Seed: 1}
+		synctest.Test(t, func(t *testing.T) {
+			if err := h.run(t.Context(), state); err != nil {
+				t.Fatal(err)
+			}
+		})
+		if len(state.Findings) != 1 || !state.Findings[0].Examined || state.Spent < state.For != early {
+			t.Errorf("after %d good starts, the hunt took %v and found %v", good, state.Spent, described(state))
 		}
 	}
 }

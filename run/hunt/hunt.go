@@ -62,16 +62,17 @@ type hunt struct {
 	saysStarts   sync.Once
 	saysLeftOut  sync.Once
 
-	jobs     *jobs
-	examiner examiner
-	ahead    atomic.Int64 // how much longer the hunt has searched than examined, as a time.Duration
-	skipped  atomic.Int64 // runs in a row to which no recipe applied
-	spinning atomic.Int64 // the run whose stuck nodes may keep the processors busy; 0: none
-	formed   sync.Map     // the shapes of the clusters that have become ready
-	answered sync.Map     // the same, each with a workload whose requests it has answered rightly
-	starts   sync.Map     // see playUntilStarted
-	leftOut  leftOut
-	playing  sync.Map // when each run that goes on began, by its directory
+	jobs       *jobs
+	examiner   examiner
+	ahead      atomic.Int64 // how much longer the hunt has searched than examined, as a time.Duration
+	skipped    atomic.Int64 // runs in a row to which no recipe applied
+	spinning   atomic.Int64 // the run whose stuck nodes may keep the processors busy; 0: none
+	formed     sync.Map     // the shapes of the clusters that have become ready
+	answered   sync.Map     // the same, each with a workload whose requests it has answered rightly
+	starts     sync.Map     // see playUntilStarted
+	leftOut    leftOut
+	firstStart firstStart
+	playing    sync.Map // when each run that goes on began, by its directory
 
 	choosing sync.Mutex // the recipes take their turns one run at a time; it is taken before mu
 
@@ -282,6 +283,10 @@ func (h *hunt) dispatch(ctx context.Context, workers *errgroup.Group) {
 				examine(err != nil) // the hunt ends with that error
 				return err
 			})
+		case !examining.Load() && h.firstStart.hopeless():
+			h.o.Say("a node has crashed at the start of each run, so the hunt ends early; " +
+				"if the finding is no bug, correct the command of the nodes")
+			return
 		case h.jobs.take(searching):
 			workers.Go(func() error {
 				err := h.runGroup(ctx, func() bool { return waits() || h.jobs.crowded() })

@@ -98,6 +98,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 		return nil, os.RemoveAll(h.runDir(n))
 	}
 	past := h.historyOf(n)
+	h.firstStart.note(past)
 	r = h.state.withIgnoredCrash(ctx, r, past)
 	crashed, failures := false, 0
 	h.locked(func() { crashed = h.state.countCrashes(s, past) })

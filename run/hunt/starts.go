@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 
 	"schism/checker"
+	"schism/history"
 	"schism/internal/logline"
 	"schism/run/internal/hooks"
 	"schism/scenario"
@@ -55,6 +57,23 @@ func (h *hunt) playUntilStarted(ctx context.Context, s *scenario.Scenario, dir s
 		h.saysStarts.Do(func() { h.o.Say("the cluster does not always start; the hunt then starts a new one") })
 	}
 }
+
+// firstStart knows whether the system has ever come so far that a client could test it.
+type firstStart struct {
+	worked  atomic.Bool
+	crashes atomic.Int32
+}
+
+func (s *firstStart) note(past *history.History) {
+	if len(past.Operations) > 0 {
+		s.worked.Store(true)
+	} else if len(past.Exits) > 0 {
+		s.crashes.Add(1)
+	}
+}
+
+// hopeless reports whether so many runs have crashed that other sizes and settings will not help.
+func (s *firstStart) hopeless() bool { return !s.worked.Load() && s.crashes.Load() >= 30 }
 
 // shapeOf names the cluster of a run. A scenario may suit only some clusters.
 func shapeOf(s *scenario.Scenario) string { return fmt.Sprint(s.Nodes(), s.Layout().Spares, s.Choice) }
