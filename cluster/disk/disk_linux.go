@@ -160,10 +160,12 @@ func (d *Disk) mount() (err error) {
 			FsName:            "schism",
 			Name:              "schism",
 			DirectMountStrict: asRoot,                     // others need fusermount3
-			DisableXAttrs:     true,                       // else the kernel asks for them before every write
 			Logger:            log.New(io.Discard, "", 0), // it would report each Close as an error
 
 			ExplicitDataCacheControl: true, // see node.Open
+
+			// Without this, the kernel asks for an extended attribute before every write.
+			ExtraCapabilities: fuse.CAP_HANDLE_KILLPRIV_V2,
 		},
 		EntryTimeout: &unchanged, AttrTimeout: &unchanged, NegativeTimeout: &unchanged,
 		NullPermissions: true,

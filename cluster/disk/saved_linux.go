@@ -214,7 +214,7 @@ func replace(to, from string) error {
 		if err != nil {
 			return err
 		}
-		return setAttributes(file, *fuse.ToAttr(info))
+		return errors.Join(copyXattrs(file, path), setAttributes(file, *fuse.ToAttr(info)))
 	})
 }
 
