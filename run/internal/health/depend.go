@@ -95,10 +95,11 @@ func (p *prober) showByWrites(ctx context.Context, group []string, shown map[str
 	size, leader := len(group)/2+1, p.likelyLeader(group)
 	// The first majorities all have the leader, and together all nodes. The others need a failover.
 	ring := slices.Insert(without(group, leader), size-1, leader)
+	briefly := p.briefly(p.fewFailovers())
 	var control []string // the first majority that took a write, with the leader at its end
 	for i := 0; i < len(ring) && (i+size <= len(ring) || control == nil); i++ {
 		majority := slices.Concat(ring, ring)[i : i+size]
-		if !p.tryMajority(ctx, group, majority, shown, p.awaitBriefly) {
+		if !p.tryMajority(ctx, group, majority, shown, briefly) {
 			return
 		}
 		if control == nil && len(shown) > 0 {
@@ -108,13 +109,13 @@ func (p *prober) showByWrites(ctx context.Context, group []string, shown map[str
 			}
 		}
 	}
-	if control == nil {
+	if p.control = control; control == nil {
 		return
 	}
 	for _, node := range without(group, control...) {
 		inPlace := func(i int) []string { return append(without(control, control[i]), node) }
 		for i := 1; i < size && size > 2; i++ {
-			if !p.tryMajority(ctx, group, inPlace(i), shown, p.awaitBriefly) {
+			if !p.tryMajority(ctx, group, inPlace(i), shown, briefly) {
 				return
 			}
 		}
@@ -134,34 +135,15 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 	if len(needed) == 0 {
 		return true
 	}
-	const noticed = time.Second // a write that takes so long may have waited for the paused nodes
-	nodes := p.Observer.Cluster
-	var o outcome
-	p.Paused(paused)
-	err := nodeset.Each(paused, func(node string) error { return nodes.PauseNode(ctx, node) })
-	if err == nil {
-		what := fmt.Sprintf("a write that needs %s, with %s paused", strings.Join(needed, ", "), strings.Join(paused, ", "))
-		began := clock.Now(ctx)
-		o = await(ctx, what, began, func() []failure {
-			f := p.askInTurn(ctx, p.byRecency(writes, without(p.at(writes), paused...)), writes)
-			if f.why != "" {
-				f.why = fmt.Sprintf("with %s paused, a write needs %s, and none succeeds (%s)", strings.Join(paused, ", "),
-					strings.Join(needed, ", "), f.why)
-				return []failure{f}
-			}
-			for _, node := range majority {
-				shown[node] = true
-			}
-			p.evicts = p.evicts || clock.Since(ctx, began) >= noticed
-			p.Observer.Log.Event("%s succeeded", what)
-			return nil
-		})
-	}
-	p.resume(ctx, paused)
-	p.Paused(nil)
+	o, wrote, err := p.writeWithout(ctx, paused, needed, await)
 	if err != nil {
 		p.Observer.Log.Printf("cannot make writes depend on each node: %v", err)
 		return false
+	}
+	if wrote {
+		for _, node := range majority {
+			shown[node] = true
+		}
 	}
 	if len(o.failures) > 0 {
 		o.waited = clock.Since(ctx, p.Began).Round(time.Second)
@@ -169,11 +151,70 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 			o.failures[0].node = needed[0]
 			o.failures[0].why += ", although one succeeded without it"
 		}
+		if o.doubt == "" {
+			o.doubt = p.doubtOfControl(ctx, group)
+		}
 	} else if p.evicts {
-		o = p.rejoin(ctx, paused, shown[needed[0]])
+		o = p.rejoin(ctx, paused, wrote)
 	}
 	p.report(ctx, o)
 	return len(o.failures) == 0 && p.err == nil
+}
+
+// writeWithout waits for a write while some nodes are paused.
+//
+// A system may wait for a paused node in each write, and for longer than a client does. So a long
+// wait has one write that may take as long as the system's slowest time-out.
+func (p *prober) writeWithout(ctx context.Context, paused, needed []string, await waiter) (
+	o outcome, wrote bool, err error,
+) {
+	const noticed = time.Second // a write that takes so long may have waited for the paused nodes
+	p.Paused(paused)
+	defer p.Paused(nil)
+	defer p.resume(ctx, paused)
+	err = nodeset.Each(paused, func(node string) error { return p.Observer.Cluster.PauseNode(ctx, node) })
+	if err != nil {
+		return o, false, err
+	}
+	what := fmt.Sprintf("a write that needs %s, with %s paused", strings.Join(needed, ", "), strings.Join(paused, ", "))
+	began, hasWaited := clock.Now(ctx), false
+	o = await(ctx, what, began, func() []failure {
+		if !hasWaited && clock.Since(ctx, began) >= max(p.Patience()/4, p.fewFailovers()) {
+			p.patient, hasWaited = true, true
+		}
+		f := p.askInTurn(ctx, p.byRecency(writes, without(p.at(writes), paused...)), writes)
+		if f.why != "" {
+			f.why = fmt.Sprintf("with %s paused, a write needs %s, and none succeeds (%s)", strings.Join(paused, ", "),
+				strings.Join(needed, ", "), f.why)
+			return []failure{f}
+		}
+		wrote, p.evicts = true, p.evicts || clock.Since(ctx, began) >= noticed
+		p.Observer.Log.Event("%s succeeded", what)
+		return nil
+	})
+	return o, wrote, nil
+}
+
+// doubtOfControl repeats the control, and says if that fails. Its first write may have succeeded
+// only because the system still avoided the paused nodes after their fault. A system that does not
+// even serve without a pause has no such excuse.
+func (p *prober) doubtOfControl(ctx context.Context, group []string) string {
+	paused, briefly, serves := without(group, p.control...), p.briefly(p.Patience()/4+p.fewFailovers()), false
+	clear(p.of(reads).now)
+	clear(p.of(writes).now)
+	briefly(ctx, "the system to serve again after the pause", clock.Now(ctx), func() []failure {
+		failures := p.round(ctx, p.suspects(), failure{})
+		serves = len(failures) == 0
+		return failures
+	})
+	if !serves {
+		return ""
+	}
+	if _, wrote, _ := p.writeWithout(ctx, paused, p.control, briefly); wrote {
+		return ""
+	}
+	return fmt.Sprintf("now none succeeds with %s paused either, so the system may wait for any paused node longer "+
+		"than its client does", strings.Join(paused, ", "))
 }
 
 // rejoin waits until some nodes serve again after their pause. If no write has succeeded in that
@@ -194,20 +235,22 @@ func (p *prober) rejoin(ctx context.Context, paused []string, wrote bool) outcom
 
 func (p *prober) fewFailovers() time.Duration { return max(slowProbe, 3*p.Failover) }
 
-// awaitBriefly is like await, but gives up after the time of a few failovers. Such a short wait
-// proves nothing, so it returns failures only after an interrupt.
-func (p *prober) awaitBriefly(ctx context.Context, what string, began time.Time, round func() []failure) outcome {
+// briefly returns a waiter that gives up after a limit. Such a short wait proves nothing, so it
+// returns failures only after an interrupt.
+func (p *prober) briefly(limit time.Duration) waiter {
 	const pause = 100 * time.Millisecond
-	pending.Next(ctx, what)
-	for {
-		failures := round()
-		switch {
-		case len(failures) == 0 || p.err != nil:
-			return outcome{}
-		case !wait.For(ctx, pause):
-			return outcome{failures: failures, doubt: "the run was interrupted, so it may only be slow"}
-		case clock.Since(ctx, began) > p.fewFailovers():
-			return outcome{}
+	return func(ctx context.Context, what string, began time.Time, round func() []failure) outcome {
+		pending.Next(ctx, what)
+		for {
+			failures := round()
+			switch {
+			case len(failures) == 0 || p.err != nil:
+				return outcome{}
+			case !wait.For(ctx, pause):
+				return outcome{failures: failures, doubt: "the run was interrupted, so it may only be slow"}
+			case clock.Since(ctx, began) > limit:
+				return outcome{}
+			}
 		}
 	}
 }

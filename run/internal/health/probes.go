@@ -41,6 +41,7 @@ type prober struct {
 	End
 	thorough bool // it asks all nodes, and writes
 	evicts   bool // a write has waited for a paused node, which may have lost its place
+	patient  bool // the next operation may take as long as the system's slowest time-out
 	// last is true in the round before a report. That round swaps the used and the unused keys, in
 	// case a key is the cause: a list may be too long, or a client may know only some keys. None of
 	// its operations go into the history.
@@ -50,6 +51,7 @@ type prober struct {
 	err    error // from writing the history
 
 	wasReady map[string]bool // the nodes that have passed the readiness check, or need none
+	control  []string        // a bare majority that has taken a write
 
 	prompt, late int // the answers of this round that came promptly, and all other outcomes
 	answers      int // how many requests of this round got any answer
@@ -229,7 +231,7 @@ func (p *prober) refusal(ctx context.Context, node string, k kind) (why string) 
 		if !ok || ctx.Err() != nil || p.err != nil {
 			break
 		}
-		a, took := p.do(client, node, op, k == reads && !p.last)
+		a, took := p.do(ctx, client, node, op, k == reads && !p.last)
 		from.Done(op, a)
 		sent := !strings.HasPrefix(a.Error, history.NotSent)
 		answered := sent && took < slowProbe
@@ -296,7 +298,9 @@ func DrawWrite(from workload.Generator, random *rand.Rand) (op workload.Op, ok b
 }
 
 // do sends an operation. Its values are small: the system may have a limit that the workload meets.
-func (p *prober) do(c workload.Client, node string, op workload.Op, record bool) (workload.Answer, time.Duration) {
+func (p *prober) do(ctx context.Context, c workload.Client, node string, op workload.Op, record bool) (
+	workload.Answer, time.Duration,
+) {
 	rec := p.Recorder
 	if !record {
 		rec = Unrecorded{}
@@ -305,13 +309,29 @@ func (p *prober) do(c workload.Client, node string, op workload.Op, record bool)
 	if kindOf(op.F, op.Value) == reads {
 		op.Size = p.ValueSize
 	}
-	began := time.Now()
-	a, err := workload.Do(rec, c, p.Free, node, op, max(p.Timeout, slowProbe))
+	began, timeout := time.Now(), max(p.Timeout, slowProbe)
+	if p.patient {
+		c, timeout, p.patient = interruptible{c, ctx}, max(timeout, p.Slowest), false
+	}
+	a, err := workload.Do(rec, c, p.Free, node, op, timeout)
 	p.Free++
 	if err != nil {
 		p.err = err
 	}
 	return a, time.Since(began)
+}
+
+// interruptible is a client whose operations also end with the run.
+type interruptible struct {
+	workload.Client
+	run context.Context
+}
+
+func (c interruptible) Do(ctx context.Context, op workload.Op) workload.Answer {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(c.run, cancel)()
+	return c.Client.Do(ctx, op)
 }
 
 // Unrecorded is a Recorder that drops all events.

@@ -8,6 +8,7 @@ import (
 	"schism/clients"
 	"schism/cluster"
 	"schism/history"
+	"schism/internal/wait"
 	"schism/workload"
 )
 
@@ -30,7 +31,7 @@ type client struct{ to cluster.Node }
 func (client) Close() {}
 
 func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
-	hangs, again := false, false
+	hangs, again, delay, answered := false, false, time.Duration(0), true
 	err := ask(ctx, cl.to, func(c *Cluster, n *node) {
 		if c.has(loadDelays) && c.term > 0 {
 			c.vacant = time.Now()
@@ -47,7 +48,9 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 		case c.has(idleReads) && c.term > 1 && !history.Changes(op.F, op.Value) && time.Since(n.last) > time.Second:
 			a = workload.Answer{Kind: history.Fail, Error: "no current entry"}
 		case c.served(cl.to.Name):
-			a = c.serve(cl.to.Name, op)
+			if a = c.serve(cl.to.Name, op); history.Changes(op.F, op.Value) {
+				delay, answered = c.delay()
+			}
 		case op.F == history.Write && c.has(forwardsAgain) && c.heard(cl.to.Name):
 			a, again = c.serve(c.leader, op), true
 		case op.F == history.Read && c.has(staleReads):
@@ -62,6 +65,9 @@ func (cl client) Do(ctx context.Context, op workload.Op) (a workload.Answer) {
 				a, again = c.serve(cl.to.Name, op), false
 			}
 		})
+	}
+	if delay > 0 && !(wait.For(ctx, delay) && answered) {
+		err = context.DeadlineExceeded
 	}
 	if hangs {
 		<-ctx.Done()

@@ -35,6 +35,8 @@ const (
 	namesWithAll  = "names-with-all" // no defect: a status names a leader only if all nodes talk to it
 	threeReplicas = "three-replicas" // no defect: a write also needs two of n1, n2 and n3
 	evicts        = "evicts"         // no defect: it waits for a silent node, which must then rejoin
+	awaitsPaused  = "awaits-paused"  // no defect: writes wait 13 s for a paused node, unless just deposed
+	hastyClient   = "hasty-client"   // no defect: the client gives up such a write after a second
 	noFailover    = "no-failover"    // no defect: only the first node can lead
 	noLeader      = "no-leader"      // no defect: another node leads at once, as if there were no leader
 	slowCopies    = "slow-copies"    // no defect: the same until it has led for ten seconds in a row
@@ -61,7 +63,8 @@ var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, depose
 	deposedLoads, wedged, writesHang, rottenKey, forwardsAgain, neverJoins, noPositions, namesNone, leadsAlone,
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts,
-	idleReads, takesBack, listsEarly, deposedRefuses, staysOut, joinsSlowly, noLeader, namesWithAll}
+	idleReads, takesBack, listsEarly, deposedRefuses, staysOut, joinsSlowly, noLeader, namesWithAll, awaitsPaused,
+	hastyClient}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -149,6 +152,20 @@ func (c *Cluster) served(name string) bool {
 		return false
 	}
 	return c.leader != "" && c.talk(c.leader, name) && c.nodes[name].joins() && slices.Contains(c.members, name)
+}
+
+// delay returns how long the answer to a write takes, and whether the client waits for it.
+func (c *Cluster) delay() (took time.Duration, answered bool) {
+	awaited := func(name string) bool {
+		return !c.nodes[name].works() && (!c.nodes[name].deposed || time.Since(c.vacant) > time.Minute)
+	}
+	switch {
+	case !c.has(awaitsPaused) || c.count(awaited) == 0:
+		return 0, true
+	case c.has(hastyClient):
+		return time.Second, false
+	}
+	return 13 * time.Second, true
 }
 
 // heard reports whether the leader gets the messages of a node.
