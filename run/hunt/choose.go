@@ -135,6 +135,7 @@ func (h *hunt) opened(n int, one draw.Run) {
 	}
 	close(h.measured)
 	h.measured = nil
+	h.hasPlayed.Store(true)
 	if h.openings[recipe]--; slices.Max(slices.Collect(maps.Values(h.openings))) > 0 {
 		h.measured = make(chan struct{})
 	}

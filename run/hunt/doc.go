@@ -25,7 +25,9 @@
 //     once, and leaves out those that get errors (client.go).
 //   - The failover time after a kill and after a cut, which is the gap in the writes. If no node
 //     takes over within 40 s of the kill or 60 s of the cut, it tries once more after 15 s without
-//     a fault. If that helps, each later run begins so. If not, none waits for an election.
+//     a fault, and with clients that wait as long. If each write then takes long, later time-outs
+//     are twice that. If it helps otherwise, each later run begins so. If not, none waits for an
+//     election.
 //     If a failover takes over 6 s or never comes, another run lets the clients rest. If that is
 //     three times as quick, later runs demand it under load too (leadership.go).
 //     If the writes go on, but no node claims to lead until the fault ends, later runs may guess.
@@ -37,7 +39,8 @@
 //     longer than a usual recovery in over a third of the runs, one in 16 has them. Until they
 //     have once ended in time, only two runs have them side by side (pauses.go).
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
-//     25 to 150 operations a second. The shortest time-out is eight latencies, and at least 500 ms.
+//     25 to 150 operations a second. A drawn rate is at most a quarter of the capacity, or 10.
+//     The shortest time-out is eight latencies, and at least 500 ms.
 //   - The times until the first write, a start, and a recovery of all nodes. Later runs wait a
 //     multiple of these, and a crash during a recovery waits as long for its moment.
 //     A run without a first write can prove nothing, so it ends within seconds.
@@ -115,7 +118,8 @@
 // while fewer than two clusters for each processor start. Each ten seconds of overload lower its
 // limit by a third, and each six seconds with room then raise that by one. A run whose system has
 // served no write for five seconds lends its job to another run. With Docker on this machine, the
-// jobs grow from one for each processor to eight.
+// jobs grow from one for each processor to eight. If the start of the first cluster takes four
+// seconds of all processors, its run measures the pace before any other begins (alone.go).
 //
 // Such a run ends early if a finding would explain it anyway: it has the faults of that finding,
 // has waited for the usual time of a recovery, and its nodes repeat the same error, or none as in

@@ -79,6 +79,32 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 	}
 }
 
+// Each write of some systems waits for a node that is away. They do fail over, and at any age.
+func TestHunt_SlowWithoutANode(t *testing.T) {
+	h := &hunt{o: options(t, 1)}
+	var err error
+	h.Space, err = draw.Survey(draw.Base{Runtime: process.Runtime{}, Without: allBut("kill"), Text: []byte(`
+name: store
+cluster: {runtime: process, system: memory, nodes: 3, options: {defects: [awaits-paused]}}
+workload: {name: register, mix: {write: 1}, clients: 3, rate: 10/s}
+`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
+	state := &State{For: 10 * time.Minute, Seed: 1}
+	synctest.Test(t, func(t *testing.T) {
+		until(t, h, state, func(s State) bool { return s.Learned.Leader.Tries == 2 })
+	})
+	if got := state.Learned.Leader; got.Failover == 0 || got.Degraded != 13*time.Second || len(state.Findings) > 0 {
+		t.Fatalf("the hunt has learned %+v from %s", got, state.Counts())
+	}
+	s, err := h.choose(t.Context(), 100)
+	if err != nil || s.Workload.Timeout < 20*time.Second || s.Nemesis[0].At >= draw.Settling {
+		t.Errorf("a later run is %+v, with the error %v", s.Scenario, err)
+	}
+}
+
 // A system whose writes go on without any one node owes them in later runs. Their other times do
 // not follow from that.
 func TestHunt_NoLeader(t *testing.T) {

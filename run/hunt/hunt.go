@@ -72,7 +72,8 @@ type hunt struct {
 	starts     sync.Map     // see playUntilStarted
 	leftOut    leftOut
 	firstStart firstStart
-	playing    sync.Map // when each run that goes on began, by its directory
+	hasPlayed  atomic.Bool // the faults of a run of the search are over
+	playing    sync.Map    // when each run that goes on began, by its directory
 
 	choosing sync.Mutex // the recipes take their turns one run at a time; it is taken before mu
 
@@ -236,7 +237,14 @@ func (h *hunt) run(ctx context.Context, state *State) error {
 	})
 	if h.room != nil {
 		least, most := h.jobRange()
+		alone := least < most && state.Runs == 0
+		if alone {
+			h.jobs.change(func() { h.jobs.size = 1 })
+		}
 		workers.Go(func() error {
+			if alone {
+				h.measureAlone(ctx, least)
+			}
 			h.jobs.fill(ctx, least, most, h.room, h.overloaded)
 			return nil
 		})

@@ -113,6 +113,46 @@ func TestHunt_StartsFewClustersAtOnce(t *testing.T) {
 	})
 }
 
+// If the start of a cluster takes all processors, the first run measures the system alone. A start
+// that is quick, or mostly waits, holds the other runs back for two seconds at most.
+func TestHunt_MeasuresAHeavySystemAlone(t *testing.T) {
+	in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Text: []byte("name: store")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		start       time.Duration
+		idle        float64       // during the start
+		least, most time.Duration // until the second run begins
+	}{
+		"heavy": {10 * time.Second, 0, 15 * time.Second, 16 * time.Second},
+		"quick": {time.Second, 0, 0, 2 * time.Second},
+		"waits": {30 * time.Second, 0.9, 0, 3 * time.Second},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			h, began, seconds := &hunt{Space: in, o: options(t, 4)}, time.Now(), []time.Duration{}
+			h.o.UseIdle, h.room = true, func() float64 { return c.idle }
+			h.play = func(ctx context.Context, s *scenario.Scenario, _ string, _ *setup) (*checker.Result, error) {
+				h.locked(func() {
+					if seconds = append(seconds, time.Since(began)); len(seconds) == 1 {
+						if first := draw.LastRecipe(s.Nemesis); first != draw.FullSpeed {
+							t.Errorf("%s: the first recipe is %s", name, first)
+						}
+					}
+				})
+				wait.For(ctx, c.start)
+				h.started(c.start, true)
+				wait.For(ctx, 5*time.Second)
+				return &checker.Result{Verdict: checker.Valid}, nil
+			}
+			err := h.run(t.Context(), &State{For: 20 * time.Second, Seed: 1})
+			if err != nil || len(seconds) < 3 || seconds[1] < c.least || seconds[2] > c.most {
+				t.Errorf("%s: runs begin after %v; error: %v", name, seconds, err)
+			}
+		})
+	}
+}
+
 // The search fills an idle machine, although a finding is examined with a single run at a time.
 func TestJobs_GrowWhileExamining(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -63,7 +64,11 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 		return "no failover could be timed"
 	}
 	gap, how, killed := median(gaps).Round(10*time.Millisecond), "killed", faults[0].F == "kill"
-	if faults[0].F == l.Missed {
+	slow, note := quickestWrite(h).Round(100*time.Millisecond), ""
+	if slow >= draw.HastyTimeout/2 {
+		l.Degraded, note = max(l.Degraded, slow), fmt.Sprintf("; each write takes %v or more while that node is away", slow)
+	}
+	if faults[0].F == l.Missed && slow < draw.HastyTimeout { // else the clients of the first try gave up too early
 		l.Late = gap
 	}
 	if !killed {
@@ -83,7 +88,20 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 	if !l.Leads {
 		return "writes seem to need no leader, so later runs do not wait for elections"
 	}
-	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that", gap, how)
+	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that%s", gap, how, note)
+}
+
+// quickestWrite returns the least time of a write that began and succeeded during a fault, or 0.
+func quickestWrite(h *history.History) (least time.Duration) {
+	for _, f := range h.Struck() {
+		for op := range h.Writes() {
+			if took := op.ReturnTime - op.CallTime; op.Outcome == history.OK && !slices.Contains(leaderIn(f), op.Node) &&
+				f.Active <= op.CallTime && op.ReturnTime <= f.End {
+				least = min(took, cmp.Or(least, took))
+			}
+		}
+	}
+	return least
 }
 
 // learnFromEachNode learns from a run that has taken each node away in turn.
@@ -141,7 +159,7 @@ func (l *leadership) miss(f history.FaultLife) string {
 	again := ""
 	l.Waited = max(l.Waited, f.End-f.Start)
 	if l.Missed == "" {
-		l.Missed, again = f.F, "; the hunt tries once more, on an older cluster"
+		l.Missed, again = f.F, "; the hunt tries once more, on an older cluster and with patient clients"
 	}
 	if f.F != "kill" && l.Known {
 		return "no node takes over when the leader is cut off" + again

@@ -117,7 +117,7 @@ func TestHunt_HopelessRun(t *testing.T) {
 // The slower a system is, the longer are the time-outs of its clients, and the lower is their rate.
 func TestPace(t *testing.T) {
 	for latency, want := range map[time.Duration]string{
-		time.Millisecond: "500ms 400/s", 400 * time.Millisecond: "3.2s 100/s",
+		time.Millisecond: "500ms 400/s", 400 * time.Millisecond: "3.2s 10/s",
 	} {
 		h := &hunt{Space: few(t, "name: store", "kill"), o: options(t, 1), state: &State{Seed: 1}}
 		past := &history.History{End: time.Minute, Faults: []history.FaultLife{{Start: time.Second, End: 2 * time.Second}}}

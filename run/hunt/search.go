@@ -74,6 +74,7 @@ func (h *hunt) search(ctx context.Context, n int, one draw.Run, on *reuse) (*che
 	const mostFailures = 5
 	s := one.Scenario
 	on.played = nil
+	defer h.hasPlayed.Store(true)
 	if one.Recipe.Scope == draw.Opening {
 		on.played = sync.OnceFunc(func() { h.opened(n, one) })
 		defer on.played()

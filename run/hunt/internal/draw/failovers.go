@@ -16,6 +16,9 @@ const LongestFailover = 20 * time.Second
 // first. Many systems serve writes before their replicas are known, or have their first copy.
 const Settling = 15 * time.Second
 
+// HastyTimeout is the least time-out of the clients in the first try.
+const HastyTimeout = time.Second
+
 // EachNode is the part of the opening Failovers that takes each node away in turn.
 const EachNode = "each node"
 
@@ -69,9 +72,7 @@ func (e *episode) failovers() (all steps) {
 	e.beat = cmp.Or(e.base.ElectionTimeout(), time.Second/2)
 	e.registers()
 	e.propose("workload.keys", 1) // with shards or locks, other keys may not notice the failure
-	e.propose("workload.rate", perSecond(max(e.lessons.usualRate(), 100/float64(1+e.lessons.Ease))))
-	e.propose("workload.clients", min(30, e.mostClients()))
-	e.propose("workload.timeout", e.lessons.shortTimeout())
+	e.timingLoad(again)
 	if !e.writesEverywhere() {
 		return nil
 	}
@@ -92,6 +93,20 @@ func (e *episode) failovers() (all steps) {
 			until(nemesis.UntilWritten, within), wait(e.beats(unnoticed))), e.recovery(2))
 	}
 	return all
+}
+
+// timingLoad sets a load under which some client is nearly always free to try a write. In the
+// second try the clients are patient: each write may wait for the node that is away.
+func (e *episode) timingLoad(again bool) {
+	l, clients := e.lessons, min(30, e.mostClients())
+	rate := max(l.usualRate(), l.bearable(100/float64(1+l.Ease)))
+	timeout := max(l.shortTimeout(), HastyTimeout, time.Duration(float64(clients)/rate)*time.Second)
+	if again {
+		timeout = max(timeout, Settling)
+	}
+	e.propose("workload.rate", perSecond(rate))
+	e.propose("workload.clients", clients)
+	e.propose("workload.timeout", timeout)
 }
 
 // failoverAtRest kills the leader while the clients rest. Requests that keep a system from electing

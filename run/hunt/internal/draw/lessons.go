@@ -53,6 +53,8 @@ type Leadership struct {
 	Missed string        `json:"missed,omitempty"`
 	Waited time.Duration `json:"waited,omitempty"`
 	Late   time.Duration `json:"late,omitempty"`
+	// Degraded is how long even the quickest write takes while a node is away; 0: as long as ever.
+	Degraded time.Duration `json:"degraded,omitempty"`
 	// AtRest is a time within which a node takes over while the clients rest; 0: none is known.
 	AtRest time.Duration `json:"at_rest,omitempty"`
 	// Spared is the longest gap in the writes while each node in turn was away. It is 0 if the system

@@ -35,7 +35,17 @@ func (l Lessons) usualRate() float64 {
 	if l.Pace.Capacity > 0 {
 		rate = min(max(share*l.Pace.Capacity, least), highestRate)
 	}
-	return math.Round(max(10, rate/float64(int(1)<<l.Ease)))
+	return l.bearable(rate / float64(int(1)<<l.Ease))
+}
+
+// bearable lowers a lasting rate so far that a few clusters can have it side by side. Many systems
+// go on with requests that have timed out, and above their capacity they serve none in time.
+func (l Lessons) bearable(rate float64) float64 {
+	const least, share = 10, 0.25
+	if l.Pace.Capacity > 0 {
+		rate = min(rate, share*l.Pace.Capacity)
+	}
+	return math.Round(max(least, rate))
 }
 
 // lowCapacity reports whether the system needs much of the machine for few operations.
@@ -57,7 +67,7 @@ func (l Lessons) shortTimeout() time.Duration {
 	if l.Pace.Latency > 0 {
 		timeout = max(least, 8*l.Pace.Latency).Round(100 * time.Millisecond)
 	}
-	return min(timeout<<l.Ease, most)
+	return min(max(timeout<<l.Ease, 2*l.Leader.Degraded), most)
 }
 
 // processors is a variable for tests.
@@ -83,7 +93,7 @@ func drawRate(random *rand.Rand, d *draft) string {
 	if d.lessons.Ease > 0 {
 		factor = min(factor, 1)
 	}
-	return perSecond(max(min(20, usual), factor*usual))
+	return perSecond(d.lessons.bearable(max(min(20, usual), factor*usual)))
 }
 
 // drawKeys chooses enough keys for a cas to succeed: no other write may come before it.
