@@ -132,6 +132,8 @@ func TestRun_Recovery(t *testing.T) {
 			giveUp: 72 * time.Second, want: checker.Unknown, why: "interrupted", end: 80 * time.Second},
 		"the client gives up such writes": {want: checker.Unknown, why: "now none succeeds with n1 paused either",
 			set: []string{plain, asked, failover, defects("awaits-paused, hasty-client")}, end: 3 * time.Minute},
+		"writes always need a follower": {set: []string{plain, asked, failover, defects("needs-last")},
+			want: checker.Unknown, why: "so each write may need n3", end: 4 * time.Minute},
 		"writes always need one node": {set: []string{plain, asked, failover, defects("no-failover")}, want: checker.Valid},
 		"a node serves no more": {set: []string{plain, asked, defects("deposed-astray")}, want: checker.Invalid,
 			why: "No recovery: n1 still does not serve 2m0s after the last fault: its reads fail (no leader)"},

@@ -152,7 +152,7 @@ func (p *prober) tryMajority(ctx context.Context, group, majority []string, show
 			o.failures[0].why += ", although one succeeded without it"
 		}
 		if o.doubt == "" {
-			o.doubt = p.doubtOfControl(ctx, group)
+			o.doubt = p.doubtOfBlame(ctx, group, majority)
 		}
 	} else if p.evicts {
 		o = p.rejoin(ctx, paused, wrote)
@@ -193,28 +193,6 @@ func (p *prober) writeWithout(ctx context.Context, paused, needed []string, awai
 		return nil
 	})
 	return o, wrote, nil
-}
-
-// doubtOfControl repeats the control, and says if that fails. Its first write may have succeeded
-// only because the system still avoided the paused nodes after their fault. A system that does not
-// even serve without a pause has no such excuse.
-func (p *prober) doubtOfControl(ctx context.Context, group []string) string {
-	paused, briefly, serves := without(group, p.control...), p.briefly(p.Patience()/4+p.fewFailovers()), false
-	clear(p.of(reads).now)
-	clear(p.of(writes).now)
-	briefly(ctx, "the system to serve again after the pause", clock.Now(ctx), func() []failure {
-		failures := p.round(ctx, p.suspects(), failure{})
-		serves = len(failures) == 0
-		return failures
-	})
-	if !serves {
-		return ""
-	}
-	if _, wrote, _ := p.writeWithout(ctx, paused, p.control, briefly); wrote {
-		return ""
-	}
-	return fmt.Sprintf("now none succeeds with %s paused either, so the system may wait for any paused node longer "+
-		"than its client does", strings.Join(paused, ", "))
 }
 
 // rejoin waits until some nodes serve again after their pause. If no write has succeeded in that

@@ -55,8 +55,9 @@
 // until each node was needed. On a correct system this takes milliseconds. A node is blamed only if
 // a write succeeded with another majority, and failed whenever this node replaced one of its
 // members. One of these writes may take as long as the system's slowest time-out. The run is
-// unknown if the other majority then takes no write either. If a write has waited for a paused
-// node, that node must serve again before the next pause.
+// unknown if the other majority then takes no write either, or if writes fail only while one
+// node is paused (blame.go). If a write has waited for a paused node, that node must serve again
+// before the next pause.
 //
 // A run skips this test after damage or a command, with limits on leaders or terms, with writes-at,
 // and with several groups of three or more nodes under data-at.

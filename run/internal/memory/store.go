@@ -37,6 +37,7 @@ const (
 	evicts        = "evicts"         // no defect: it waits for a silent node, which must then rejoin
 	awaitsPaused  = "awaits-paused"  // no defect: writes wait 13 s for a paused node, unless just deposed
 	hastyClient   = "hasty-client"   // no defect: the client gives up such a write after a second
+	needsLast     = "needs-last"     // no defect: each write needs the last node
 	noFailover    = "no-failover"    // no defect: only the first node can lead
 	noLeader      = "no-leader"      // no defect: another node leads at once, as if there were no leader
 	slowCopies    = "slow-copies"    // no defect: the same until it has led for ten seconds in a row
@@ -64,7 +65,7 @@ var defects = []string{staleReads, lostWrites, deposedStuck, deposedSlow, depose
 	leaderOnly, noFailover, declines, beginsChanges, ignoresChanges, restartForgets, cannotStart, keepsRemoval,
 	deposedDead, loadDelays, threeReplicas, revertsChanges, offers, stepsDown, compactionCrashes, slowCopies, evicts,
 	idleReads, takesBack, listsEarly, deposedRefuses, staysOut, joinsSlowly, noLeader, namesWithAll, awaitsPaused,
-	hastyClient}
+	hastyClient, needsLast}
 
 const (
 	// Latency is how long a node takes to answer.
@@ -148,7 +149,7 @@ func (c *Cluster) hasMajority(name string) bool {
 // served reports whether a node talks with a leader that has a majority.
 func (c *Cluster) served(name string) bool {
 	awaited := func(other string) bool { return !c.nodes[other].works() && c.nodes[other].joins() }
-	if c.has(evicts) && c.count(awaited) > 0 {
+	if c.has(evicts) && c.count(awaited) > 0 || c.has(needsLast) && !c.nodes[c.lastNode()].works() {
 		return false
 	}
 	return c.leader != "" && c.talk(c.leader, name) && c.nodes[name].joins() && slices.Contains(c.members, name)
