@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"schism/checker"
 	"schism/checker/judge"
@@ -100,7 +99,7 @@ func checkNames(s *Scenario, d *strictyaml.Document) {
 				"the check %s does not work with the system %s, which %s", c.Name, s.Cluster.Name(), missing)
 		}
 		if c.Models != nil && s.ModelName() != "" && !slices.Contains(c.Models, s.ModelName()) {
-			d.Errorf("it supports "+strings.Join(c.Models, ", "), []any{&s.Checks[i]},
+			d.Errorf(c.Supports(s.ModelName()), []any{&s.Checks[i]},
 				"the check %s does not support the model %s", c.Name, s.ModelName())
 		}
 	}

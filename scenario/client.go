@@ -268,7 +268,7 @@ func checkClient(s *Scenario, d *strictyaml.Document) {
 	all := s.Client.Options.Operations()
 	can, ok := all[kind.Model]
 	if !ok {
-		hint := "it supports " + strings.Join(workloadsOf(all), ", ")
+		hint := "it supports " + cmp.Or(strings.Join(workloadsOf(all), ", "), "none; docs/clients.md says what each needs")
 		if program, ok := s.Client.Options.(*exec.Driver); ok && program.Supports == nil {
 			hint = "if the program has them, write operations: [" + strings.Join(slices.Sorted(maps.Keys(kind.Mix)), ", ") + "]"
 		}

@@ -177,7 +177,8 @@ func TestParse_Errors(t *testing.T) {
 		"unknown check": {"expect:", "checks: [linear]\nexpect:",
 			`unknown check "linear" (did you mean linearizable?)`},
 		"sessions of locks": {"name: register\n  duration: 5s", "name: mutex\n  duration: 5s\nchecks: [sessions]",
-			"the check sessions does not support the model mutex (it supports append, cas-register, register)"},
+			"the check sessions does not support the model mutex (it supports append, cas-register, register; " +
+				"for mutex, use linearizable)"},
 		"exit of no node": {"expect:", "expect:\n  exits: [n9]", `there is no node "n9"`},
 		"broken error":    {"expect:", "expect:\n  exits: [/lost (lease/]", "missing closing )"},
 		"any error":       {"expect:", "expect:\n  exits: [/.*/]", "/.*/ matches any error"},

@@ -171,6 +171,17 @@ func BareCheckNames() []string {
 	return names
 }
 
+// Supports names the models of a check, and the checks for another model.
+func (c CheckKind) Supports(other string) string {
+	var names []string
+	for _, check := range Checks() {
+		if slices.Contains(check.Models, other) {
+			names = append(names, check.Name)
+		}
+	}
+	return fmt.Sprintf("it supports %s; for %s, use %s", strings.Join(c.Models, ", "), other, strings.Join(names, " or "))
+}
+
 // UsualChecks are the checks of a scenario that names none. first is the check of its model.
 func UsualChecks(first string) []string {
 	var names []string
@@ -197,8 +208,7 @@ func (m Model) checkers(names []string) ([]checker.Checker, error) {
 				strings.Join(BareCheckNames(), ", "))
 		}
 		if !slices.Contains(c.Models, m.Name) {
-			return nil, fmt.Errorf("the check %s does not support the model %s: it supports %s", name, m.Name,
-				strings.Join(c.Models, ", "))
+			return nil, fmt.Errorf("the check %s does not support the model %s: %s", name, m.Name, c.Supports(m.Name))
 		}
 		made = append(made, c.New(Promise{Model: m}, Limits()))
 	}
