@@ -31,6 +31,7 @@ func TestLastWords(t *testing.T) {
 		"up\nERROR no log\n [errno 2]\n":                                       "ERROR no log [errno 2]",
 		"members:\n  n1\n":                                                     "n1",
 		"no term\n10:00:02 Received signal Aborted (6)\n" + details:            "no term",
+		"no term\n=======\nINTERNAL ERROR: Signal 6: Aborted\n" + details:      "no term",
 		"no term\n*** Caught signal (Aborted) **\n" + details:                  "no term",
 		"the handler of signal 6 is ready\nbye\n":                              "bye",
 

@@ -15,8 +15,8 @@ var abort = lazy.Regexp("(?m)^(.*: Assertion [`'‘].* failed|Assertion failed: 
 func Abort(log string) string { return strings.Join(strings.Fields(abort().FindString(log)), " ") }
 
 // abortReport matches the beginning of what a server prints when it catches its own abort.
-var abortReport = lazy.Regexp(`(?mi)^(=== .* ===\n)?(.*\*\*\* SIGABRT|` +
-	`(.*\b(crashed by|got|caught|received|fatal) )?signal\W{1,4}(6\b|SIGABRT|Abort))`)
+var abortReport = lazy.Regexp(`(?mi)^(===.*===\n)?(.*\*\*\* SIGABRT|` +
+	`(.*\b(crashed by|got|caught|received|fatal|error:) )?signal\W{1,4}(6\b|SIGABRT|Abort))`)
 
 // AboveAbortReport returns the last entry of a log before the pages of details with which a server
 // hides why it has aborted, or "".
