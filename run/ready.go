@@ -78,7 +78,8 @@ func (r *run) connect(ctx context.Context) error {
 		return err
 	}
 	took := time.Since(r.began).Round(time.Millisecond)
-	if err := r.clients.connect(ctx); err != nil {
+	err := r.clients.connect(ctx)
+	if r.warnOfStrayFiles(); err != nil { // they may explain wrong answers
 		return err
 	}
 	if r.o.Started != nil {

@@ -37,13 +37,19 @@ func (c *running) ProcessorTime(_ context.Context, node string) (used time.Durat
 
 // eachProcess reads a file in /proc for each process of a node. It is empty if that has just ended.
 func (c *running) eachProcess(node, file string, read func(text string)) error {
+	return c.eachPID(node, func(pid int) {
+		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, file))
+		read(string(text))
+	})
+}
+
+func (c *running) eachPID(node string, visit func(pid int)) error {
 	var all socketLister
 	err := all.update()
 	roots := c.roots()
 	for pid := range all.processes {
 		if all.nodeOf(pid, roots) == node {
-			text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, file))
-			read(string(text))
+			visit(pid)
 		}
 	}
 	return err

@@ -61,6 +61,7 @@ type hunt struct {
 	saysOvertime sync.Once
 	saysStarts   sync.Once
 	saysLeftOut  sync.Once
+	saysStrays   sync.Once
 
 	jobs       *jobs
 	examiner   examiner
@@ -143,6 +144,7 @@ func (h *hunt) playWhole(ctx context.Context, s *scenario.Scenario, dir string, 
 	o := h.o.Run
 	o.Out, o.MaxData = dir, max(1, h.o.MaxDisk/dataShare)
 	o.Hunt.Sparing = true
+	o.Hunt.Strays = func(warning string) { h.saysStrays.Do(func() { h.o.Say("! %s", warning) }) }
 	h.locked(func() {
 		l := &h.state.Learned
 		o.Hunt.Startup, o.Hunt.Clients = l.Startup, l.Clients>>l.Ease

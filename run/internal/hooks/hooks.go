@@ -40,6 +40,8 @@ type Hunt struct {
 	// Answered is true if such a cluster has also given the right answers to these requests. The
 	// run then tries only one. Wrong answers at the start are the system's, so it goes on.
 	Answered bool
+	// Strays hears the warning that a node writes outside its data folder. It may be nil.
+	Strays func(warning string)
 	// Joined is called before the clients begin. all is false if a node still knows no leader, and
 	// the run then ends unless goOn is true. It may be nil.
 	Joined func(all bool) (goOn bool)
