@@ -7,25 +7,25 @@ import (
 	"schism/internal/wait"
 )
 
-// Nodes in Java or Python may need all processors for seconds to start. Four such clusters at once
-// starve each other. Their runs would prove nothing, and all later waits would follow from the
-// times that they have measured.
+// A run that begins before the pace is known may send more than the system takes, and then proves
+// nothing. And nodes in Java or Python may need all processors for seconds to start. Four such
+// clusters at once starve each other, and all later waits would follow from their times.
 
-// measureAlone keeps the other jobs back while the first run measures such a system. It returns
-// early if the cluster has started cheaply, or if the machine has mostly waited for it.
+// measureAlone keeps the other jobs back until the first run has measured the pace. It returns
+// early if the cluster has started quickly, or if the machine has long been idle.
 func (h *hunt) measureAlone(ctx context.Context, least int) {
-	const tick = time.Second / 4
-	const cheap, patience = 4.0, 2.0 // seconds of all processors
-	var busy, idle float64
+	const tick, quick, patience = time.Second / 4, 2 * time.Second, 10 * time.Second
+	var busy, idle time.Duration // of all processors
 	for over := false; !over && wait.For(ctx, tick); {
-		room := h.room()
-		busy, idle = busy+(1-room)*tick.Seconds(), idle+room*tick.Seconds()
+		unused := time.Duration(h.room() * float64(tick))
+		busy, idle = busy+tick-unused, idle+unused
 		h.locked(func() {
-			over = h.hasPlayed.Load() || h.state.Learned.Startup > 0 && busy < cheap || idle >= max(patience, busy)
+			start := h.state.Learned.Startup
+			over = h.hasPlayed.Load() || 0 < start && start <= quick || idle >= max(patience, busy)
 		})
 	}
 	h.jobs.change(func() {
-		if h.jobs.size = h.o.Jobs; busy >= cheap {
+		if h.jobs.size = h.o.Jobs; busy > max(quick, idle) {
 			h.jobs.size = least
 		}
 	})

@@ -39,8 +39,8 @@
 //     longer than a usual recovery in over a third of the runs, one in 16 has them. Until they
 //     have once ended in time, only two runs have them side by side (pauses.go).
 //   - The latency and the capacity (pace.go). The usual rate is a hundredth of the capacity, within
-//     25 to 150 operations a second. A drawn rate is at most a quarter of the capacity, or 10.
-//     The shortest time-out is eight latencies, and at least 500 ms.
+//     25 to 150 operations a second. If operations had to queue at full speed, a drawn rate is at
+//     most a quarter of the capacity. The shortest time-out is eight latencies, and 500 ms or more.
 //   - The times until the first write, a start, and a recovery of all nodes. Later runs wait a
 //     multiple of these, and a crash during a recovery waits as long for its moment.
 //     A run without a first write can prove nothing, so it ends within seconds.
@@ -118,8 +118,9 @@
 // while fewer than two clusters for each processor start. Each ten seconds of overload lower its
 // limit by a third, and each six seconds with room then raise that by one. A run whose system has
 // served no write for five seconds lends its job to another run. With Docker on this machine, the
-// jobs grow from one for each processor to eight. If the start of the first cluster takes four
-// seconds of all processors, its run measures the pace before any other begins (alone.go).
+// jobs grow from one for each processor to eight. The first run measures the pace before any other
+// begins, unless its cluster starts within two seconds, or leaves the machine idle for ten
+// (alone.go).
 //
 // Such a run ends early if a finding would explain it anyway: it has the faults of that finding,
 // has waited for the usual time of a recovery, and its nodes repeat the same error, or none as in

@@ -113,9 +113,8 @@ func TestHunt_StartsFewClustersAtOnce(t *testing.T) {
 	})
 }
 
-// If the start of a cluster takes all processors, the first run measures the system alone. A start
-// that is quick, or mostly waits, holds the other runs back for two seconds at most.
-func TestHunt_MeasuresAHeavySystemAlone(t *testing.T) {
+// The first run measures the system alone, unless its cluster starts quickly or mostly waits.
+func TestHunt_MeasuresAlone(t *testing.T) {
 	in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Text: []byte("name: store")})
 	if err != nil {
 		t.Fatal(err)
@@ -127,7 +126,8 @@ func TestHunt_MeasuresAHeavySystemAlone(t *testing.T) {
 	}{
 		"heavy": {10 * time.Second, 0, 15 * time.Second, 16 * time.Second},
 		"quick": {time.Second, 0, 0, 2 * time.Second},
-		"waits": {30 * time.Second, 0.9, 0, 3 * time.Second},
+		"slow":  {4 * time.Second, 0.9, 9 * time.Second, 10 * time.Second},
+		"waits": {30 * time.Second, 0.9, 0, 12 * time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			h, began, seconds := &hunt{Space: in, o: options(t, 4)}, time.Now(), []time.Duration{}

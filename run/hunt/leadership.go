@@ -64,11 +64,12 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 		return "no failover could be timed"
 	}
 	gap, how, killed := median(gaps).Round(10*time.Millisecond), "killed", faults[0].F == "kill"
-	slow, note := quickestWrite(h).Round(100*time.Millisecond), ""
-	if slow >= draw.HastyTimeout/2 {
-		l.Degraded, note = max(l.Degraded, slow), fmt.Sprintf("; each write takes %v or more while that node is away", slow)
+	slow, note := degradedWrite(h), ""
+	if slow > 0 {
+		l.Degraded = max(l.Degraded, slow)
+		note = fmt.Sprintf(", and each then takes %v or more", slow)
 	}
-	if faults[0].F == l.Missed && slow < draw.HastyTimeout { // else the clients of the first try gave up too early
+	if faults[0].F == l.Missed && slow < draw.HastyTimeout { // else the first clients gave up too early
 		l.Late = gap
 	}
 	if !killed {
@@ -88,20 +89,31 @@ func (l *leadership) learnTimes(h *history.History, retries bool) string {
 	if !l.Leads {
 		return "writes seem to need no leader, so later runs do not wait for elections"
 	}
-	return fmt.Sprintf("writes stop for %v when the leader is %s; later runs take their times from that%s", gap, how, note)
+	return fmt.Sprintf("writes stop for %v when the leader is %s%s; later runs take their times from that", gap, how,
+		note)
 }
 
-// quickestWrite returns the least time of a write that began and succeeded during a fault, or 0.
-func quickestWrite(h *history.History) (least time.Duration) {
-	for _, f := range h.Struck() {
-		for op := range h.Writes() {
-			if took := op.ReturnTime - op.CallTime; op.Outcome == history.OK && !slices.Contains(leaderIn(f), op.Node) &&
-				f.Active <= op.CallTime && op.ReturnTime <= f.End {
-				least = min(took, cmp.Or(least, took))
-			}
+// degradedWrite returns how long even the quickest write took that began and succeeded during a
+// fault. It is 0 unless that is long, and far more than before the first fault.
+func degradedWrite(h *history.History) time.Duration {
+	var calm, away time.Duration
+	faults := h.Struck()
+	for op := range h.Writes() {
+		during := func(f history.FaultLife) bool {
+			return f.Active <= op.CallTime && op.ReturnTime <= f.End && !slices.Contains(leaderIn(f), op.Node)
+		}
+		switch took := op.ReturnTime - op.CallTime; {
+		case op.Outcome != history.OK:
+		case op.ReturnTime <= faults[0].Start:
+			calm = min(took, cmp.Or(calm, took))
+		case slices.ContainsFunc(faults, during):
+			away = min(took, cmp.Or(away, took))
 		}
 	}
-	return least
+	if away < max(draw.HastyTimeout/2, 4*calm) {
+		return 0
+	}
+	return away.Round(100 * time.Millisecond)
 }
 
 // learnFromEachNode learns from a run that has taken each node away in turn.

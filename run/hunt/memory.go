@@ -55,7 +55,8 @@ func (s *State) Remember(path string) error {
 	l.Client, l.Ease, l.Calm, l.Slower, l.Used, l.InVain, l.Leader.Tries, l.Pace.FirstWrite = nil, 0, 0, 0, nil, nil, 0, 0
 	l.Leader.Missed, l.Leader.Waited, l.Leader.Late, l.Leader.AtRest, l.Pace.Recovery = "", 0, 0, 0, 0
 	l.Leader.Spared = 0 // a hunt that has this limit would never measure it again
-	l.Clients = 0       // the system may take fewer by now
+	l.Leader.Degraded = 0
+	l.Clients = 0 // the system may take fewer by now
 	s.Learned = l
 	return nil
 }

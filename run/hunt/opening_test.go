@@ -117,7 +117,7 @@ func TestHunt_HopelessRun(t *testing.T) {
 // The slower a system is, the longer are the time-outs of its clients, and the lower is their rate.
 func TestPace(t *testing.T) {
 	for latency, want := range map[time.Duration]string{
-		time.Millisecond: "500ms 400/s", 400 * time.Millisecond: "3.2s 10/s",
+		time.Millisecond: "500ms 400/s", 400 * time.Millisecond: "3.2s 100/s",
 	} {
 		h := &hunt{Space: few(t, "name: store", "kill"), o: options(t, 1), state: &State{Seed: 1}}
 		past := &history.History{End: time.Minute, Faults: []history.FaultLife{{Start: time.Second, End: 2 * time.Second}}}
@@ -137,6 +137,30 @@ func TestPace(t *testing.T) {
 		}
 		if got := fmt.Sprint(shortest, highest); got != want || !strings.Contains(said, "a write takes "+latency.String()) {
 			t.Errorf("the shortest time-out and the highest rate are %s, want %s; the hunt says: %s", got, want, said)
+		}
+	}
+}
+
+// If operations queue at full speed, no later run sends more than a part of what was served then.
+func TestPace_Saturated(t *testing.T) {
+	h := &hunt{Space: few(t, "name: store", "kill"), o: options(t, 1), state: &State{Seed: 1}}
+	past := &history.History{End: time.Minute, Faults: []history.FaultLife{{Start: time.Second, End: 2 * time.Second}}}
+	write := func(at, took time.Duration) {
+		past.Operations = append(past.Operations,
+			history.Operation{F: history.Write, Outcome: history.OK, CallTime: at, ReturnTime: at + took})
+	}
+	const each = 50 * time.Millisecond
+	write(0, each)
+	for took := each; took <= time.Second; took += each {
+		write(time.Second, took)
+	}
+	h.state.Learned.Pace.learnLatency(past)
+	h.state.Learned.Pace.learnCapacity(past)
+	for n := 1; n <= 20; n++ {
+		if one, err := h.choose(t.Context(), n); err != nil {
+			t.Fatal(err)
+		} else if one.Recipe.Scope == draw.Quick && one.Workload.Rate != 5 {
+			t.Errorf("run %d has the rate %v, after %+v", n, one.Workload.Rate, h.state.Learned.Pace)
 		}
 	}
 }

@@ -60,16 +60,19 @@ func (p *pace) learnCapacity(h *history.History) string {
 	if len(struck) == 0 || struck[0].End <= struck[0].Start {
 		return ""
 	}
-	burst, served, known := struck[0], 0.0, p.Capacity > 0
+	burst, known := struck[0], p.Capacity > 0
+	var served []time.Duration
 	for i := range h.Operations {
 		op := &h.Operations[i]
 		if history.Served(op.Outcome, op.Error) && burst.Start < op.ReturnTime && op.ReturnTime <= burst.End {
-			served++
+			served = append(served, op.ReturnTime-op.CallTime)
 		}
 	}
-	if p.Capacity = max(p.Capacity, math.Round(served/(burst.End-burst.Start).Seconds())); known || served == 0 {
+	p.Capacity = max(p.Capacity, math.Round(float64(len(served))/(burst.End-burst.Start).Seconds()))
+	if known || len(served) == 0 {
 		return ""
 	}
+	p.Saturated = median(served) > 2*p.Latency
 	return fmt.Sprintf("a write takes %v, and the system serves %.0f operations a second; later runs take their "+
 		"load and their time-outs from that", p.Latency.Round(100*time.Microsecond), p.Capacity)
 }

@@ -147,7 +147,8 @@ func (w *writer) choose(scope Scope, write func(*Recipe) error) (*Recipe, error)
 	}
 	if scope != Opening { // those come in their order, until they are done
 		slices.SortStableFunc(recipes, func(a, b *Recipe) int { return cmp.Compare(turns[a.Name].Due, turns[b.Name].Due) })
-	} else if i := slices.IndexFunc(recipes, func(r *Recipe) bool { return r.Name == FullSpeed }); i > 0 && w.number == 1 {
+	}
+	if i := slices.IndexFunc(recipes, func(r *Recipe) bool { return r.Name == FullSpeed }); i > 0 && w.number == 1 {
 		recipes[0], recipes[i] = recipes[i], recipes[0] // the others may have to wait for the pace
 	}
 	for i, r := range recipes {

@@ -40,10 +40,10 @@ name: store
 cluster: {system: raft-kv, options: {election-timeout: 300ms, control: true, clock-error: 0.5}}
 vary: {workload: [{retry: none}, {retry: same-identity}]}
 `, leader: Leadership{Known: true, Leads: true, Failover: 400 * time.Millisecond},
-			pace: Pace{time.Millisecond, 5000, 300 * time.Millisecond, time.Second}},
+			pace: Pace{time.Millisecond, 5000, true, 300 * time.Millisecond, time.Second}},
 		"binary-with-leader": {fmt.Sprintf(binary, `, leader: "echo n1"`),
 			Leadership{Known: true, Leads: true, Failover: 2 * time.Second, AfterCut: 15 * time.Second, Forwards: true},
-			Pace{100 * time.Millisecond, 200, time.Second, 10 * time.Second}},
+			Pace{100 * time.Millisecond, 200, false, time.Second, 10 * time.Second}},
 		"binary-without-leader": {fmt.Sprintf(binary, ""), Leadership{Known: true}, Pace{}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -18,6 +18,8 @@ type Pace struct {
 	Latency time.Duration `json:"latency,omitempty"`
 	// Capacity is how many operations a second the system served at full speed.
 	Capacity float64 `json:"capacity,omitempty"`
+	// Saturated is true if operations then had to queue. Otherwise more clients would get more.
+	Saturated bool `json:"saturated,omitempty"`
 	// FirstWrite is the longest time that a new cluster has needed to serve a write.
 	FirstWrite time.Duration `json:"first_write,omitempty"`
 	// Recovery is how long the system needs after a fault until each node serves again, if it is slow.
@@ -35,17 +37,17 @@ func (l Lessons) usualRate() float64 {
 	if l.Pace.Capacity > 0 {
 		rate = min(max(share*l.Pace.Capacity, least), highestRate)
 	}
-	return l.bearable(rate / float64(int(1)<<l.Ease))
+	return l.bearable(max(10, rate/float64(int(1)<<l.Ease)))
 }
 
-// bearable lowers a lasting rate so far that a few clusters can have it side by side. Many systems
-// go on with requests that have timed out, and above their capacity they serve none in time.
+// bearable lowers a lasting rate so far that the watchers and other clusters still have room. Many
+// systems go on with requests that have timed out, and then serve none in time.
 func (l Lessons) bearable(rate float64) float64 {
-	const least, share = 10, 0.25
-	if l.Pace.Capacity > 0 {
-		rate = min(rate, share*l.Pace.Capacity)
+	const least, share = 2, 0.25
+	if l.Pace.Saturated {
+		rate = min(rate, max(least, share*l.Pace.Capacity))
 	}
-	return math.Round(max(least, rate))
+	return math.Round(rate)
 }
 
 // lowCapacity reports whether the system needs much of the machine for few operations.
