@@ -20,6 +20,22 @@ import (
 	"schism/scenario"
 )
 
+// onWriters returns a hunt with its openings, on a store in memory whose clients only write.
+func onWriters(t *testing.T, system, defects, rate string, faults ...string) *hunt {
+	t.Helper()
+	in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Without: allBut(faults...), Text: fmt.Appendf(nil, `
+name: store
+cluster: {runtime: process, system: %s, nodes: 3, options: {defects: [%s]}}
+workload: {name: register, mix: {write: 1}, clients: 3, rate: %s}
+`, system, defects, rate)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := &hunt{Space: in, o: options(t, 1)}
+	h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
+	return h
+}
+
 // The first run shows how the system fails over, and later runs use that. An election of the store
 // in memory takes 300 ms.
 func TestHunt_TimesFailovers(t *testing.T) {
@@ -36,17 +52,7 @@ func TestHunt_TimesFailovers(t *testing.T) {
 		"no failover at first":   {"memory", "slow-copies", true, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			in, err := draw.Survey(draw.Base{Runtime: process.Runtime{}, Text: fmt.Appendf(nil, `
-name: store
-cluster: {runtime: process, system: %s, nodes: 3, options: {defects: [%s]}}
-workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
-`, c.system, c.defects),
-				Without: allBut("kill")})
-			if err != nil {
-				t.Fatal(err)
-			}
-			h, state := &hunt{Space: in, o: options(t, 1)}, &State{For: 5 * time.Minute, Seed: 1}
-			h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
+			h, state := onWriters(t, c.system, c.defects, "40/s", "kill"), &State{For: 5 * time.Minute, Seed: 1}
 			synctest.Test(t, func(t *testing.T) {
 				until(t, h, state, func(s State) bool { return s.Learned.Leader.Tries == c.tries })
 			})
@@ -81,17 +87,7 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
 
 // Each write of some systems waits for a node that is away. They do fail over, and at any age.
 func TestHunt_SlowWithoutANode(t *testing.T) {
-	h := &hunt{o: options(t, 1)}
-	var err error
-	h.Space, err = draw.Survey(draw.Base{Runtime: process.Runtime{}, Without: allBut("kill"), Text: []byte(`
-name: store
-cluster: {runtime: process, system: memory, nodes: 3, options: {defects: [awaits-paused]}}
-workload: {name: register, mix: {write: 1}, clients: 3, rate: 10/s}
-`)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
+	h := onWriters(t, "memory", "awaits-paused", "10/s", "kill")
 	state := &State{For: 10 * time.Minute, Seed: 1}
 	synctest.Test(t, func(t *testing.T) {
 		until(t, h, state, func(s State) bool { return s.Learned.Leader.Tries == 2 })
@@ -108,17 +104,7 @@ workload: {name: register, mix: {write: 1}, clients: 3, rate: 10/s}
 // A system whose writes go on without any one node owes them in later runs. Their other times do
 // not follow from that.
 func TestHunt_NoLeader(t *testing.T) {
-	h := &hunt{o: options(t, 1)}
-	var err error
-	h.Space, err = draw.Survey(draw.Base{Runtime: process.Runtime{}, Without: allBut("kill", "partition"), Text: []byte(`
-name: store
-cluster: {runtime: process, system: plain-memory, nodes: 3, options: {defects: [no-leader]}}
-workload: {name: register, mix: {write: 1}, clients: 3, rate: 40/s}
-`)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	h.play, h.o.Run.Binary, h.o.Run.Start = h.playWhole, "unused", memory.Start
+	h := onWriters(t, "plain-memory", "no-leader", "40/s", "kill", "partition")
 	state := &State{For: 5 * time.Minute, Seed: 1}
 	synctest.Test(t, func(t *testing.T) {
 		until(t, h, state, func(s State) bool { return s.Learned.Leader.Spared > 0 })
